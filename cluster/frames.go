@@ -166,6 +166,8 @@ type memberStats struct {
 	VotersWithoutLeader []string `cbor:"220,keyasint,omitempty"` // see reportUnfinishedDemotions
 
 	GossipKeys []string `cbor:"310,keyasint,omitempty"` // see gossip.Keys.Fingerprints; none without gossip, or from an older release
+
+	MaxVoters int `cbor:"320,keyasint,omitempty"` // see voterLimit; 0 up to 0.21.0
 }
 
 func (s Stats) isSameProcess(other Stats) bool {

@@ -61,7 +61,7 @@ func (p *autopilot) pendingPromotionCheck() Check {
 		if len(due) > 1 {
 			role = "voters"
 		}
-		return Check{votersCheck, false, fmt.Sprintf("waiting for %s to become %s, which takes %s of good health",
+		return Check{votersCheck, false, fmt.Sprintf("waiting for %s to become %s, which takes %s of good health and links to the other voters",
 			strings.Join(due, " and "), role, p.policy.StableFor)}
 	}
 	for _, n := range p.gossipHints.peerMetadata() {
@@ -98,7 +98,8 @@ func (b *healthTracker) configuredServers(servers []raft.Server, nodes store.Nod
 		list[i] = serverStatus{id: string(s.ID), voter: s.Suffrage == raft.Voter, placement: placementOf(nodes, string(s.ID), nil)}
 		if at := slices.IndexFunc(surveyed, func(known serverStatus) bool { return known.id == list[i].id }); at >= 0 {
 			list[i].readReplica = surveyed[at].readReplica
-			list[i].isVoteDelayed = surveyed[at].outages > 0 // a standby votes in its place, so no fault tolerance is missing
+			list[i].maxVoters = surveyed[at].maxVoters
+			list[i].isVoteDelayed = surveyed[at].outages > 0 // a spare votes in its place, so no fault tolerance is missing
 		}
 	}
 	return list

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -146,13 +147,24 @@ func (m *Members) Transfer(ctx context.Context, to string) (string, error) {
 
 // FinishUpgrade raises the feature level and ends the downgrade window, provided that every
 // member is upgraded. It is idempotent.
+//
+// Invariant: it succeeds only once this node has applied the new level. An older leader does not know about the
+// upgrade, and reports success without raising anything.
 func (m *Members) FinishUpgrade(ctx context.Context) error {
 	u := m.memberClient.members.upgrade
 	if s := u.status(u.replica.machine.Latest()); s.Behind != "" {
-		return newMembershipError(CodeUpgradeUnfinished, "%s", s.Behind) // an older leader does not know about the upgrade
+		return newMembershipError(CodeUpgradeUnfinished, "%s", s.Behind)
 	}
-	_, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionFinishUpgrade})
-	return err
+	if _, err := m.memberClient.sendToLeader(ctx, memberRequest{Action: actionFinishUpgrade}); err != nil {
+		return err
+	}
+	if _, err := u.proposer.fence(ctx); err != nil { // a node that has just started has an outdated state
+		return &Error{CodeDeadline, Unknown, retryAfter, fmt.Errorf("confirm the feature level: %w", err)}
+	}
+	if s := u.status(u.replica.machine.Latest()); s.Behind != "" || s.FeatureLevel < u.self.Semantics {
+		return newMembershipError(CodeUpgradeUnfinished, "%s", cmp.Or(s.Behind, "the leader has not raised the feature level: try again"))
+	}
+	return nil
 }
 
 // AcceptTime advances cluster time to the nodes' clocks after a leap that was held back; see
@@ -221,6 +233,7 @@ func openMembers(o GroupOptions, g *Group, peers *peerClient, leaderState *leade
 	memberClient := &memberClient{replica: g.replica, peers: peers, leader: leader, status: standing, members: changes}
 	g.overview.sources.checks = append(g.overview.sources.checks, auto.pendingPromotionCheck)
 	g.overview.sources.duePromotions = auto.listDuePromotions
+	g.overview.sources.maxVoters = policy.MaxVoters
 	regions := &preferredRegionMonitor{members: changes, leader: leader}
 	return &Members{self: string(o.Self.ID), memberClient: memberClient, autopilot: auto, status: standing, addresses: o.addresses, regions: regions}
 }

@@ -76,7 +76,12 @@ func (p *autopilot) reconcile(ctx context.Context) error {
 func (p *autopilot) promoteOrDemote(ctx context.Context, servers []serverStatus) (done bool, err error) {
 	m := p.members
 	wanted := wantedVoters(servers, p.policy, p.primarySite(), string(m.replica.self))
-	s, found := nextVoterChange(servers, wanted, string(m.replica.self))
+	s, found := nextVoterChange(servers, wanted, p.policy, string(m.replica.self))
+	if found && slices.ContainsFunc(wanted, func(s serverStatus) bool { return !s.voter }) {
+		servers = m.health.probeSpares(ctx, servers)
+		wanted = wantedVoters(servers, p.policy, p.primarySite(), string(m.replica.self))
+		s, found = nextVoterChange(servers, wanted, p.policy, string(m.replica.self))
+	}
 	if !found {
 		return false, nil
 	}

@@ -26,12 +26,14 @@ type healthTracker struct {
 	regionsRevision uint64 // at the last survey
 	byID            map[string]*serverHealth
 	newest          []serverStatus // result of the last survey
+	linkFailedAt    map[link]time.Time
 }
 
 type serverHealth struct {
 	healthySince time.Time // zero if unhealthy
 	respondedAt  time.Time
 	healthyAt    time.Time // when it was last healthy, or first polled
+	connectedAt  time.Time // when it last had no cut link as a voter
 	outages      int       // see serverStatus
 	isDeadVoter  bool      // at the last poll
 	applied      uint64    // at its last response; 0: no response in this term
@@ -65,6 +67,7 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 	defer b.mu.Unlock()
 	if b.term != term || now.Sub(b.polledAt) > maxPollGap {
 		b.term, b.byID = term, nil
+		b.linkFailedAt = map[link]time.Time{}
 	}
 	b.polledAt = now
 	switchedOver := b.regionsRevision != state.Settings.Regions.Revision
@@ -74,7 +77,7 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 	for i, s := range servers {
 		line := b.byID[string(s.ID)]
 		if line == nil {
-			line = &serverHealth{respondedAt: now, healthyAt: now}
+			line = &serverHealth{respondedAt: now, healthyAt: now, connectedAt: now}
 		}
 		if responses[i] != nil {
 			line.recordReplication(now, *responses[i], newest, b.replica.machine)
@@ -85,14 +88,19 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 		list[i].voter, list[i].placement = s.Suffrage == raft.Voter, placementOf(nodes, string(s.ID), responses[i])
 		list[i].applied, list[i].behind, list[i].replication = line.applied, last-min(last, line.applied), line.replication
 		list[i].dead = now.Sub(line.healthyAt) >= b.policy.DeadVoterAfter
-		line.countOutages(list[i], switchedOver)
-		list[i].outages, list[i].isVoteDelayed = line.outages, list[i].healthyFor < voteReturnDelay(line.outages)
 		if responses[i] != nil {
 			list[i].lastIndex = responses[i].LastIndex
+			list[i].maxVoters = responses[i].Member.MaxVoters
 		}
 		fresh[string(s.ID)] = line
 	}
 	b.byID, b.newest = fresh, list
+	b.recordLinks(now, list, responses)
+	for i, s := range list {
+		line := fresh[s.id]
+		line.countOutages(s, switchedOver)
+		list[i].outages, list[i].isVoteDelayed = line.outages, s.healthyFor < voteReturnDelay(line.outages)
+	}
 	return list
 }
 

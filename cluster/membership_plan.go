@@ -1,8 +1,11 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/quorum"
 )
 
 // Membership decisions, as pure functions of the leader's observations. hashicorp/raft-autopilot
@@ -21,10 +24,13 @@ type serverStatus struct {
 	behind      uint64            // replication lag in entries at that time
 	lastIndex   uint64            // of its log; 0: no response to this poll
 	replication ReplicationStatus // at its last response
+	maxVoters   int               // its own MembershipPolicy.MaxVoters; 0: unknown
+	cannotReach []string          // see listFailedLinks
 
-	dead          bool // unhealthy for MembershipPolicy.DeadVoterAfter
+	isLongCut     bool // it has been cut from a voter for MembershipPolicy.DeadVoterAfter
+	dead          bool // unhealthy for that long, or see markCutVotersDead
 	outages       int  // how often it died as a voter; reset by a switchover and after outageMemory
-	isVoteDelayed bool // it has not been healthy for voteReturnDelay, so it displaces no healthy standby
+	isVoteDelayed bool // it has not been healthy for voteReturnDelay, so it displaces no healthy voter
 
 	placement
 }
@@ -32,8 +38,16 @@ type serverStatus struct {
 // voterCounts counts voters.
 type voterCounts struct{ voters, healthy int }
 
-// tolerance returns how many more voters may fail. It is negative without a quorum.
-func (c voterCounts) tolerance() int { return c.healthy - quorumSize(c.voters) }
+// toleranceOf returns how many more voters may fail. It is negative without a quorum.
+func toleranceOf(servers []serverStatus) int {
+	var voters []quorum.Voter
+	for _, s := range servers {
+		if s.voter {
+			voters = append(voters, quorum.Voter{ID: s.id, IsUp: s.healthy, CannotReach: s.cannotReach})
+		}
+	}
+	return quorum.Tolerance(voters)
+}
 
 func countVoters(servers []serverStatus) (c voterCounts) {
 	for _, s := range servers {
@@ -47,7 +61,7 @@ func countVoters(servers []serverStatus) (c voterCounts) {
 	return c
 }
 
-func quorumSize(voters int) int { return voters/2 + 1 }
+func quorumSize(voters int) int { return quorum.Size(voters) }
 
 // checkRemoval returns why a server must not be removed, or nil. A quorum of the remaining voters
 // must be healthy, or the cluster could no longer commit.
@@ -70,10 +84,18 @@ func checkRemoval(servers []serverStatus, id string) *MembershipError {
 	return nil
 }
 
-// promotableServers returns the non-voters that are eligible for promotion.
+// promotableServers returns the non-voters that are eligible for promotion. They reach the healthy voters and each other.
+// Of two that are cut from each other, the one whose region has fewer voters is eligible.
 func promotableServers(servers []serverStatus, p MembershipPolicy) (ready []serverStatus) {
-	for _, s := range servers {
-		if !s.voter && !s.readReplica && s.announced && s.healthy && s.healthyFor >= p.StableFor {
+	voters := filterServers(servers, func(s serverStatus) bool { return s.voter && s.healthy })
+	stable := filterServers(servers, func(s serverStatus) bool {
+		return !s.voter && !s.readReplica && s.announced && s.healthy && s.healthyFor >= p.StableFor
+	})
+	slices.SortStableFunc(stable, func(a, b serverStatus) int {
+		return cmp.Compare(countServers(voters, a.sharesRegionWith), countServers(voters, b.sharesRegionWith))
+	})
+	for _, s := range stable {
+		if !slices.ContainsFunc(voters, s.isCutFrom) && !slices.ContainsFunc(ready, s.isCutFrom) {
 			ready = append(ready, s)
 		}
 	}

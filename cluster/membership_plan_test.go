@@ -21,7 +21,7 @@ func parseServerStatuses(text string) (list []serverStatus) {
 }
 
 func nextToPromote(servers []serverStatus, p MembershipPolicy) (serverStatus, bool) {
-	return nextVoterChange(servers, wantedVoters(servers, p, "", "a"), "a")
+	return nextVoterChange(servers, wantedVoters(servers, p, "", "a"), p, "a")
 }
 
 func TestNextToPromote(t *testing.T) {

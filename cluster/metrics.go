@@ -49,6 +49,7 @@ type EarlyWarningMetrics struct {
 type MemberMetrics struct {
 	ID      string
 	Voter   bool
+	Leader  bool
 	Healthy bool // reachable, in contact with the leader, and not far behind
 
 	// Behind is the replication lag in entries at the node's last response. Answers reports
@@ -59,20 +60,8 @@ type MemberMetrics struct {
 	Lag       Lag // the lag relative to the leader's applied index
 	RoundTrip time.Duration
 	SilentFor time.Duration // since its last response
-}
 
-// FailureTolerance returns how many more voter failures the quorum tolerates, and the number of voters.
-func (p EarlyWarningMetrics) FailureTolerance() (more, voters int) {
-	healthy := 0
-	for _, m := range p.Members {
-		if m.Voter {
-			voters++
-			if m.Healthy {
-				healthy++
-			}
-		}
-	}
-	return max(0, healthy-quorumSize(voters)), voters
+	CannotReach []string // ids of other nodes
 }
 
 // RaftMetrics returns g's RaftMetrics. It is safe for concurrent use, also during Close.
@@ -104,8 +93,8 @@ func (g *Group) EarlyWarningMetrics() EarlyWarningMetrics {
 	if members := g.Members.autopilot.members; members.isLeader() {
 		for _, s := range members.health.lastPoll() {
 			p.Members = append(p.Members, MemberMetrics{
-				s.id, s.voter, s.healthy, s.behind, s.applied > 0 && s.silentFor < maxPollGap, s.replication.Lag, g.overview.peers.rtts.rtt(s.id),
-				s.silentFor,
+				s.id, s.voter, s.id == string(g.replica.self), s.healthy, s.behind, s.applied > 0 && s.silentFor < maxPollGap,
+				s.replication.Lag, g.overview.peers.rtts.rtt(s.id), s.silentFor, s.cannotReach,
 			})
 		}
 	}

@@ -17,6 +17,9 @@ import (
 // statsTimeout bounds a status request.
 const statsTimeout = 500 * time.Millisecond
 
+// errUnknownRequest says that a node has responded, but runs a release that does not know the request.
+var errUnknownRequest = errors.New("the request is not understood")
+
 // A peerClient sends requests to the other nodes of the group.
 type peerClient struct {
 	pool    FrameSender
@@ -57,6 +60,8 @@ func (p *peerClient) request(ctx context.Context, id raft.ServerID, kind wire.Ki
 	switch {
 	case err != nil:
 		return err
+	case f.ErrorCode == codeBadFrame:
+		return fmt.Errorf("ask %s: %w: %s", id, errUnknownRequest, f.ErrorText)
 	case f.ErrorCode != "":
 		return fmt.Errorf("ask %s: %s", id, f.ErrorText)
 	}

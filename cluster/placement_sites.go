@@ -42,6 +42,20 @@ func (sites siteByServer) canSpread(candidates []serverStatus, voters int) bool 
 	return places >= voters
 }
 
+// limitVoters lowers a number of voters until any one site may fail. Servers that are down count too: the number never
+// shrinks by itself, and the spread must be able to return with them.
+func (sites siteByServer) limitVoters(possible, current int, servers, living []serverStatus) int {
+	members := filterServers(servers, func(s serverStatus) bool { return sites[s.id] != "" })
+	count := possible
+	for sites != nil && count > minVotersKept && !sites.canSpread(members, count) {
+		count -= 2
+	}
+	if current%2 == 0 && !sites.canSpread(living, count) { // a dead voter has just gone, and fewer votes would not help the spread
+		return max(count, min(current+1, possible))
+	}
+	return count
+}
+
 func (p placement) isInSite(site string) bool {
 	return site != "" && (p.region == site || p.zone == site)
 }

@@ -8,8 +8,8 @@ import (
 
 // Voter placement. wantedVoters says which servers should vote, and nextVoterChange takes one step
 // towards them. A vote stays where it is unless moving it makes the cluster safer or follows a
-// switchover, so a node that fails and returns causes at most one swap. Only in the primary site does
-// its vote return, after voteReturnDelay.
+// switchover, so a node that fails and returns causes at most one swap. Its vote returns, after
+// voteReturnDelay, only if it is in the primary site or restores the spread over the sites.
 
 const (
 	// minSitesToSpread is the number of sites that it takes to survive the loss of any one.
@@ -19,8 +19,8 @@ const (
 	outageMemory = time.Hour
 )
 
-// voteReturnDelay returns how long a node of the primary site must be healthy before it takes its vote back from a
-// standby. Maintenance causes an outage or two, and waits for the vote. More mean that the node is flapping.
+// voteReturnDelay returns how long a node must be healthy before it takes its vote back from a
+// healthy voter. Maintenance causes an outage or two, and waits for the vote. More mean that the node is flapping.
 func voteReturnDelay(outages int) time.Duration {
 	switch outages {
 	case 0, 1:
@@ -31,7 +31,7 @@ func voteReturnDelay(outages int) time.Duration {
 	return 10 * time.Minute
 }
 
-// failureTolerance returns how many voter failures a cluster of that size tolerates.
+// failureTolerance returns how many voter failures a cluster of that size tolerates at best.
 func failureTolerance(voters int) int { return voters - quorumSize(voters) }
 
 func largestOddUpTo(n int) int { return n - (1 - n%2) }
@@ -53,33 +53,52 @@ func containsServer(servers []serverStatus, id string) bool {
 	return slices.ContainsFunc(servers, func(s serverStatus) bool { return s.id == id })
 }
 
+// fewestVotersKept returns the number of voters below which only the operator takes a cluster that has so many.
+func fewestVotersKept(voters int) int { return max(largestOddUpTo(voters), min(voters, minVotersKept)) }
+
+// voterLimit returns the highest MaxVoters of any voter that is not dead, so that neither one wrong setting nor a change of
+// leader during its rollout takes votes away. A voter whose setting is unknown keeps the number as it is.
+func voterLimit(servers []serverStatus, p MembershipPolicy) int {
+	limit, current := p.MaxVoters, fewestVotersKept(countVoters(servers).voters)
+	for _, s := range servers {
+		if s.voter && !s.dead {
+			limit = max(limit, cmp.Or(s.maxVoters, current))
+		}
+	}
+	return limit
+}
+
 // wantedVoters returns the servers that should vote, most wanted first. primarySite is "" unless
 // an operator has switched over.
 func wantedVoters(servers []serverStatus, p MembershipPolicy, primarySite, leader string) []serverStatus {
 	voters := filterServers(servers, func(s serverStatus) bool { return s.voter && !s.readReplica })
 	candidates := slices.Concat(voters, promotionCandidates(servers, p, primarySite))
-	count := largestOddUpTo(min(len(candidates), p.MaxVoters))
+	limit := voterLimit(servers, p)
 
 	inPrimary := countServers(servers, func(s serverStatus) bool { return !s.readReplica && s.isInSite(primarySite) })
 	if inPrimary > 0 {
-		count = min(count, max(largestOddUpTo(inPrimary), minVotersKept))
-		count = max(count, min(len(voters), minVotersKept))
+		count := largestOddUpTo(min(len(candidates), limit, max(inPrimary, minVotersKept)))
+		count = max(count, min(len(voters), minVotersKept, limit))
 		return pickVoters(candidates, count, leader, nil, primarySite)
 	}
 
-	sites := sitesOf(servers)
-	for sites != nil && count > minVotersKept && !sites.canSpread(candidates, count) {
-		count -= 2
-	}
-	count = max(count, largestOddUpTo(len(voters)), min(len(voters), minVotersKept))
-	if !sites.canSpread(candidates, count) {
+	sites, living := sitesOf(servers), filterServers(candidates, func(s serverStatus) bool { return !s.dead })
+	count := sites.limitVoters(largestOddUpTo(min(len(living), limit)), len(voters), servers, living)
+	count = max(count, min(fewestVotersKept(len(voters)), limit))
+	if !sites.canSpread(living, count) {
 		sites = nil
 	}
+	if count >= len(voters) {
+		return pickVoters(candidates, count, leader, sites, "")
+	}
 	// An even number of voters tolerates as many failures as one fewer, so it needs a reason to shrink.
-	needsChange := len(voters) > p.MaxVoters || slices.ContainsFunc(voters, func(s serverStatus) bool { return s.dead }) ||
+	needsChange := len(voters) > limit || slices.ContainsFunc(voters, func(s serverStatus) bool { return s.dead }) ||
 		sites != nil && !sites.canSpread(voters, len(voters))
-	if count < len(voters) && !needsChange {
+	if !needsChange {
 		return voters
+	}
+	for i, s := range candidates { // some voter must go now, so an unhealthy one gets no time to return
+		candidates[i].dead = s.dead || !s.healthy
 	}
 	return pickVoters(candidates, count, leader, sites, "")
 }
@@ -90,23 +109,24 @@ func promotionCandidates(servers []serverStatus, p MembershipPolicy, primarySite
 		return s.isInSite(primarySite) && !s.voter && !s.readReplica && s.healthy && s.healthyFor < p.StableFor
 	}
 	if slices.ContainsFunc(servers, isStabilising) {
-		servers = filterServers(servers, func(s serverStatus) bool { return s.isInSite(primarySite) })
+		servers = filterServers(servers, func(s serverStatus) bool { return s.voter || s.isInSite(primarySite) })
 	}
 	return promotableServers(servers, p)
 }
 
 // pickVoters picks count of the candidates. If spreadOver is not nil, the loss of any one of its
-// sites leaves a quorum. That outranks replacing a dead voter: a site that held a quorum would
-// acknowledge writes that no other site has.
+// sites leaves a quorum. Replacing a dead voter outranks that, because a second node fails far more
+// often than a second site.
 func pickVoters(candidates []serverStatus, count int, leader string, spreadOver siteByServer, primarySite string) (picked []serverStatus) {
 	fitsInSite := func(s serverStatus) bool {
-		return spreadOver == nil || spreadOver.countBySite(picked)[spreadOver[s.id]] < failureTolerance(count)
+		hasRoom := spreadOver.countBySite(picked)[spreadOver[s.id]] < failureTolerance(count)
+		return spreadOver == nil || hasRoom && (s.voter || !s.isVoteDelayed)
 	}
 	servesPrimary := func(s serverStatus) bool { return s.isInSite(primarySite) && (s.voter || !s.isVoteDelayed) }
 	compare := func(a, b serverStatus) int {
 		return cmp.Or(
-			compareTrueFirst(fitsInSite(a), fitsInSite(b)),
 			compareTrueFirst(!a.dead, !b.dead),
+			compareTrueFirst(fitsInSite(a), fitsInSite(b)),
 			compareTrueFirst(servesPrimary(a), servesPrimary(b)),
 			compareTrueFirst(a.voter, b.voter),
 			compareTrueFirst(a.isInSite(primarySite), b.isInSite(primarySite)),
@@ -125,35 +145,45 @@ func pickVoters(candidates []serverStatus, count int, leader string, spreadOver 
 	return picked
 }
 
-// nextVoterChange returns the non-voter to promote or the voter to demote next. It promotes before
-// it demotes, and demotes the leader last.
+// nextVoterChange returns the non-voter to promote or the voter to demote next. It promotes before it demotes a voter that
+// works, and demotes the leader last. A dead voter goes first: with it, the quorum would depend on the new voter too.
 //
 // Invariant: a step lowers the number of tolerated failures only if the operator has asked for
-// fewer voters, by a switchover or with read_replica.
-func nextVoterChange(servers, wanted []serverStatus, leader string) (serverStatus, bool) {
+// fewer voters, by a switchover, with read_replica or with cluster.max_voters.
+func nextVoterChange(servers, wanted []serverStatus, p MembershipPolicy, leader string) (serverStatus, bool) {
 	now := countVoters(servers)
 	if now.healthy+1 < quorumSize(now.voters+1) {
 		return serverStatus{}, false
 	}
 	missing := filterServers(wanted, func(s serverStatus) bool { return !s.voter })
-	surplus := filterServers(servers, func(s serverStatus) bool { return s.voter && !containsServer(wanted, s.id) && canDemote(servers, s) })
+	isOneEnough := voterLimit(servers, p) == 1
+	surplus := filterServers(servers, func(s serverStatus) bool {
+		mayLeaveTwo := isOneEnough || s.dead && len(missing) > 0
+		return s.voter && !containsServer(wanted, s.id) && (now.voters != minVotersKept || mayLeaveTwo) && canDemote(servers, s, isOneEnough)
+	})
 	isMidSwap := now.voters%2 == 0 && now.voters > len(wanted) && len(surplus) > 0
+	hasDeadSurplus := slices.ContainsFunc(surplus, func(s serverStatus) bool { return s.dead && s.id != leader })
 	switch {
-	case len(missing) > 0 && !isMidSwap:
+	case len(missing) > 0 && !isMidSwap && !hasDeadSurplus:
 		return missing[0], true
 	case len(surplus) == 0:
 		return serverStatus{}, false
 	}
 	return slices.MinFunc(surplus, func(a, b serverStatus) int {
-		return cmp.Or(compareTrueFirst(a.id != leader, b.id != leader), compareTrueFirst(!a.healthy, !b.healthy), cmp.Compare(b.id, a.id))
+		return cmp.Or(
+			compareTrueFirst(a.id != leader, b.id != leader),
+			compareTrueFirst(a.dead, b.dead),
+			compareTrueFirst(!a.healthy, !b.healthy),
+			cmp.Compare(b.id, a.id),
+		)
 	}), true
 }
 
-// canDemote reports whether a cluster that tolerates a failure still does without this voter.
-func canDemote(servers []serverStatus, voter serverStatus) bool {
-	before := countVoters(servers)
-	after := countVoters(filterServers(servers, func(s serverStatus) bool { return s.id != voter.id }))
-	return after.voters > 0 && before.voters != minVotersKept && after.tolerance() >= min(max(before.tolerance(), 0), 1)
+// canDemote reports whether a quorum remains without this voter. Unless one voter is enough, a cluster that tolerates a
+// failure must also still do so.
+func canDemote(servers []serverStatus, voter serverStatus, isOneEnough bool) bool {
+	after := toleranceOf(filterServers(servers, func(s serverStatus) bool { return s.id != voter.id }))
+	return after > 0 || after == 0 && (isOneEnough || toleranceOf(servers) <= 0)
 }
 
 // haveHealthyVotersStored must hold for the last promotion before a demotion. An older release rejects a

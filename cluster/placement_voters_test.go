@@ -12,10 +12,10 @@ import (
 // until it is to be demoted. lowest is the least number of failures that was tolerated on the way.
 func simulateVoterChanges(servers []serverStatus, p MembershipPolicy, primarySite string) (steps []string, lowest int, ends bool) {
 	leader := servers[0].id
-	lowest = countVoters(servers).tolerance()
+	lowest = toleranceOf(servers)
 	for range 5 * MaxServers {
 		wanted := wantedVoters(servers, p, primarySite, leader)
-		next, found := nextVoterChange(servers, wanted, leader)
+		next, found := nextVoterChange(servers, wanted, p, leader)
 		switch {
 		case !found:
 			return steps, lowest, true
@@ -29,7 +29,7 @@ func simulateVoterChanges(servers []serverStatus, p MembershipPolicy, primarySit
 			steps = append(steps, "+"+next.id)
 		}
 		servers[slices.IndexFunc(servers, func(s serverStatus) bool { return s.id == next.id })].voter = !next.voter
-		lowest = min(lowest, countVoters(servers).tolerance())
+		lowest = min(lowest, toleranceOf(servers))
 	}
 	return steps, lowest, false
 }
@@ -58,11 +58,17 @@ func TestVotersAreSpreadOverRegions(t *testing.T) {
 		{"eu eu eu us. asia. .", "+d +e"},                   // a node has no region, so regions are ignored
 
 		{"eu/1 eu/1 eu/1 eu/2 eu/2 eu/3.", "+f -c"}, // zones are spread like regions
-		{"eu us+ asia us.", "+d -b"},                // a spare takes a dead voter's vote
+		{"eu us+ asia us.", "-b +d"},                // a spare takes a dead voter's vote
 		{"eu us- asia us.", ""},                     // not dead yet
 		{"eu us.^ asia us", ""},                     // the vote does not return
-		{"eu us+ asia eu.", ""},                     // eu would hold the quorum
-		{"eu eu us us+ asia asia.", "+f -d"},        // asia does not
+		{"eu us+ asia eu.", "-b +d"},                // even if eu then holds the quorum
+		{"eu us+ asia eu.~", ""},                    // but not before the spare is ready
+		{"eu eu asia us.", "+d -b"},                 // the spread returns with the region
+		{"eu eu asia us.^", ""},                     // unless the region keeps failing
+		{"us us ap eu-", "-d"},                      // after a removal, the voter that is down goes first
+		{"eu eu eu us asia+ eu.", "-e +f"},          // five voters stay five
+		{"eu eu us asia.+ eu. eu.", ""},             // five could not be spread when asia returns
+		{"eu eu us us+ asia asia.", "-d +f"},        // the spare keeps the spread
 		{"eu eu eu+ eu.r", ""},                      // a read replica is no spare
 		{"eu eu eu eu eu+", ""},                     // four would tolerate no more failures
 	} {
@@ -83,16 +89,40 @@ func TestVotersGatherInThePrimarySite(t *testing.T) {
 		{"us us. us. eu. eu.", "+b +c"},
 		{"eu eu eu us.+ us.+ us.+", ""},
 		{"eu eu eu us.r us.r us.r", ""},
-		{"us us us+ eu. eu. eu.", "+d -c"}, // the standby borrows a dead voter's vote
+		{"us us us+ eu. eu. eu.", "-c +d"}, // the standby borrows a dead voter's vote
 		{"us us us.^ eu eu. eu.", ""},      // until that node has been healthy for long
 		{"us us us. eu eu. eu.", "+c -d"},
-		{"us us+ us.^ eu eu. eu.", "+c -b"}, // even a flapping node comes before a second standby
+		{"us us+ us.^ eu eu. eu.", "-b +c"}, // even a flapping node comes before a second standby
 		{"us us+ us.~ eu eu. eu.", ""},      // and so does one that has only just returned
-		{"us us+ us.- eu eu. eu.", "+e -b"},
+		{"us us+ us.- eu eu. eu.", "-b +e"},
 	} {
 		steps, _, ends := simulateVoterChanges(parseServerTopology(c.nodes), MembershipPolicy{}.withDefaults(), "us")
 		if got := strings.Join(steps, " "); got != c.steps || !ends {
 			t.Errorf("%s: %q, want %q", c.nodes, got, c.steps)
+		}
+	}
+}
+
+func TestLowerMaxVotersNeedsEveryVoter(t *testing.T) {
+	for _, c := range []struct{ nodes, settings, steps string }{
+		{"eu eu eu eu eu", "33333", "-e -d"},
+		{"eu eu eu eu eu", "33335", ""},
+		{"eu eu eu eu eu", "33330", ""},            // an older release does not report its setting
+		{"eu eu eu eu eu-", "33330", ""},           // nor does a node that restarts
+		{"eu eu eu+ eu eu", "33033", "-c -e"},      // a dead one is not waited for
+		{"eu eu eu eu eu+ eu.", "355503", "-e +f"}, // one wrong setting does not interrupt a swap
+		{"eu eu. eu.", "500", "+b +c"},             // older releases get votes
+		{"eu eu eu eu us asia.", "333333", "+f -d -c -b"},
+		{"eu eu eu", "111", "-c -b"},
+		{"eu eu eu", "110", ""},
+	} {
+		servers := parseServerTopology(c.nodes)
+		for i := range servers {
+			servers[i].maxVoters = int(c.settings[i] - '0')
+		}
+		steps, _, _ := simulateVoterChanges(servers, MembershipPolicy{MaxVoters: servers[0].maxVoters}.withDefaults(), "")
+		if got := strings.Join(steps, " "); got != c.steps {
+			t.Errorf("%s with %s: %q, want %q", c.nodes, c.settings, got, c.steps)
 		}
 	}
 }
@@ -106,18 +136,18 @@ func TestVoterChangesConverge(t *testing.T) {
 		primarySite := rapid.SampledFrom([]string{"", "", "us"}).Draw(t, "primary site")
 		servers := parseServerTopology(strings.Join(append([]string{"eu"}, words...), " "))
 		policy := MembershipPolicy{MaxVoters: rapid.IntRange(1, 7).Draw(t, "max voters")}.withDefaults()
-		before := countVoters(servers)
+		before, tolerated := countVoters(servers), toleranceOf(servers)
 		steps, lowest, ends := simulateVoterChanges(servers, policy, primarySite)
 		if !ends {
 			t.Fatalf("%v go on for ever: %v", words, steps)
 		}
 		now := countVoters(servers)
-		floor := before.tolerance()
+		floor := tolerated
 		if primarySite != "" || slices.Contains(words, "usr") {
 			floor = min(floor, 1) // the operator has asked for fewer voters
 		}
 		if lowest < floor {
-			t.Errorf("%v: %v lowers the tolerance from %d to %d", words, steps, before.tolerance(), lowest)
+			t.Errorf("%v: %v lowers the tolerance from %d to %d", words, steps, tolerated, lowest)
 		}
 		if !servers[0].voter && primarySite == "" || before.healthy >= quorumSize(before.voters) && now.healthy < quorumSize(now.voters) {
 			t.Errorf("%v: %v leaves %+v of %+v", words, steps, now, before)
@@ -126,8 +156,11 @@ func TestVoterChangesConverge(t *testing.T) {
 			t.Errorf("%v: %v leaves no spare", words, steps)
 		}
 		sites, voters := sitesOf(servers), filterServers(servers, func(s serverStatus) bool { return s.voter && !s.readReplica })
+		usable := filterServers(slices.Concat(voters, promotableServers(servers, policy)), func(s serverStatus) bool {
+			return !s.dead && (s.voter || !s.isVoteDelayed)
+		})
 		isAvoidable := len(voters) == now.voters && now.voters%2 == 1 && now.healthy+1 >= quorumSize(now.voters+1) &&
-			sites.canSpread(slices.Concat(voters, promotableServers(servers, policy)), now.voters)
+			sites.canSpread(usable, now.voters)
 		for site, votes := range sites.countBySite(voters) {
 			if primarySite == "" && isAvoidable && votes >= quorumSize(now.voters) {
 				t.Errorf("%v: after %v, %s has %d of %d voters", words, steps, site, votes, now.voters)

@@ -40,6 +40,7 @@ type NodeHealth struct {
 	Zone, Region string
 	RoundTrip    time.Duration // from the reporting node; 0 if unknown or the same node
 	ReadReplica  bool          // never a voter
+	CannotReach  []string      // the running nodes that it cannot reach
 	DiskUsage
 	ProcessInfo
 }
@@ -100,6 +101,7 @@ type statusCallbacks struct {
 	waiting     atomic.Pointer[string] // why bootstrap last waited; nil if it never did
 
 	duePromotions func() []string
+	maxVoters     int
 }
 
 // SetBackupStatusSource sets the source of the backup status that this node reports. It may be called at
@@ -220,6 +222,7 @@ func (o *statusReporter) memberStats() memberStats {
 		more.RemovalReason += o.membership.replacement.meetings.describeWorkOfWinner()
 	}
 	more.PromotionDue = len(o.sources.duePromotions()) > 0
+	more.MaxVoters = o.sources.maxVoters
 	more.IsClone, more.Clones = o.membership.clones.cloneStatus()
 	return more
 }
@@ -240,7 +243,9 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 			o.reverts.explainStoppedPeer(&list[i])
 			continue
 		}
-		stats.Member.Failing = append(stats.Member.Failing, survey.failedLinksFrom(i)...)
+		cannotReach, failedLinks := survey.failedLinksFrom(i)
+		list[i].CannotReach = cannotReach
+		stats.Member.Failing = append(stats.Member.Failing, failedLinks...)
 		list[i].DiskUsage = stats.Member.DiskUsage
 		list[i].Applied, list[i].PID, list[i].Version, list[i].Reachable = stats.Applied, stats.PID, stats.Version, true
 		responses[i] = stats

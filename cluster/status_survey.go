@@ -77,7 +77,7 @@ func (o *statusReporter) surveyServers(ctx context.Context) *survey {
 		s.links = append(s.links, row)
 		for to, target := range s.servers {
 			if s.isLinkInDoubt(from, to) {
-				wg.Go(func() { row[to] = o.probeLinkBetween(ctx, source.ID, target.ID) })
+				wg.Go(func() { row[to], _ = o.probeLinkBetween(ctx, source.ID, target.ID) }) // nil after an error
 			}
 		}
 	}
@@ -100,18 +100,18 @@ func (s *survey) isLinkInDoubt(from, to int) bool {
 	return source != nil && (s.direct[to].Stats == nil || slices.Contains(source.Member.Unreachable, string(s.servers[to].ID)))
 }
 
-// probeLinkBetween returns nil if the source does not respond, or runs an older release.
-func (o *statusReporter) probeLinkBetween(ctx context.Context, source, target raft.ServerID) *linkProbe {
+// probeLinkBetween fails if the source does not respond, or runs an older release.
+func (o *statusReporter) probeLinkBetween(ctx context.Context, source, target raft.ServerID) (*linkProbe, error) {
 	if source == o.replica.self {
-		return new(o.peers.probeLink(ctx, target))
+		return new(o.peers.probeLink(ctx, target)), nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*statsTimeout)
 	defer cancel()
 	var probe linkProbe
-	if o.peers.request(ctx, source, wire.RelayStats, target, &probe) != nil {
-		return nil
+	if err := o.peers.request(ctx, source, wire.RelayStats, target, &probe); err != nil {
+		return nil, err
 	}
-	return &probe
+	return &probe, nil
 }
 
 // statsOf returns a server's response to any node, or nil.
@@ -125,9 +125,9 @@ func (s *survey) statsOf(server int) *Stats {
 	return stats
 }
 
-// failedLinksFrom returns a check for each running node that a server cannot reach. Non-voters need
+// failedLinksFrom returns the id and a check for each running node that a server cannot reach. Non-voters need
 // no link to each other.
-func (s *survey) failedLinksFrom(from int) (failed []Check) {
+func (s *survey) failedLinksFrom(from int) (ids []string, failed []Check) {
 	source := s.servers[from]
 	for to, probe := range s.links[from] {
 		target := s.servers[to]
@@ -139,9 +139,10 @@ func (s *survey) failedLinksFrom(from int) (failed []Check) {
 		if probe.Certificate != "" {
 			detail += ": " + probe.Certificate
 		}
+		ids = append(ids, string(target.ID))
 		failed = append(failed, Check{linkCheck, false, detail})
 	}
-	return failed
+	return ids, failed
 }
 
 // explainSilence records why a server has responded to no node.

@@ -96,6 +96,20 @@ func TestUpgrade(t *testing.T) {
 	})
 }
 
+// TestFinishUpgradeOnANodeThatHasJustStarted checks a node that has neither its state nor its announcement yet, while the
+// leader runs the older release and sees nothing to finish.
+func TestFinishUpgradeOnANodeThatHasJustStarted(t *testing.T) {
+	withOldReleaseCluster(t, ManualUpgradeFinish, func(ctx context.Context, w *testCluster, _ func(*simNode)) {
+		n := w.nodesExcept(w.awaitLeader(ctx))[0]
+		w.stop(n)
+		n.release = 0
+		w.boot(n)
+		if err := n.group().Members.FinishUpgrade(ctx); errorCode(err) != CodeUpgradeUnfinished {
+			w.t.Errorf("got %v, want %s", err, CodeUpgradeUnfinished)
+		}
+	})
+}
+
 // TestAddressChangeKeepsDowngradeDeadline checks that a new address, such as a container gets at each
 // restart, does not count as an upgrade.
 func TestAddressChangeKeepsDowngradeDeadline(t *testing.T) {

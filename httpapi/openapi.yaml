@@ -44338,7 +44338,7 @@ components:
         may_fail:
           type: integer
           format: int64
-          description: How many more voters can fail without losing quorum.
+          description: How many more voters can fail and leave a quorum that is healthy and connected.
         to_do:
           type: array
           items:
@@ -44359,6 +44359,9 @@ components:
         primary_site:
           type: string
           description: The site that should hold all voters. Omitted if there is none.
+        quorum_site:
+          type: string
+          description: The region or zone that holds a quorum until the votes can be spread again, as while another is lost. Omitted if there is none.
         outgoing:
           $ref: '#/components/schemas/Outgoing'
         webhooks:
@@ -49618,6 +49621,11 @@ components:
         promotion_due:
           type: boolean
           description: True on a leader that waits to make a node a voter.
+        cannot_reach:
+          type: array
+          items:
+            type: string
+          description: The ids of the running nodes that this node cannot reach. Omitted if there are none.
         zone:
           type: string
           description: The configured zone.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/quorum"
 )
 
 // A Node is the status of one node.
@@ -21,6 +23,8 @@ type Node struct {
 	Reason    string // why the node is unhealthy
 	DiskFull  bool
 	CheckResults
+
+	CannotReach []string // ids of running nodes
 
 	Region      string        // "" if not configured
 	ReadReplica bool          // never a voter
@@ -135,8 +139,6 @@ type Health struct {
 	URLShortfall int
 }
 
-func quorum(voters int) int { return voters/2 + 1 }
-
 func countVoters(nodes []Node) (voters, up int) {
 	for _, n := range nodes {
 		if n.Voter {
@@ -147,6 +149,18 @@ func countVoters(nodes []Node) (voters, up int) {
 		}
 	}
 	return voters, up
+}
+
+// toleranceWithout returns how many more voters may fail once the lost ones have, or -1 if those already cost the quorum.
+func toleranceWithout(nodes []Node, lost ...string) int {
+	var voters []quorum.Voter
+	for _, n := range nodes {
+		if n.Voter {
+			isUp := n.countsForQuorum(nodes) && !slices.Contains(lost, n.ID)
+			voters = append(voters, quorum.Voter{ID: n.ID, IsUp: isUp, CannotReach: n.CannotReach})
+		}
+	}
+	return quorum.Tolerance(voters)
 }
 
 // hasLeader reports whether there is a leader that can commit. For a moment after a failure, Raft
@@ -161,7 +175,7 @@ func hasLeader(nodes []Node) bool {
 			}
 		}
 	}
-	return reachable >= quorum(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.IsLeader && n.Reachable })
+	return reachable >= quorum.Size(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.IsLeader && n.Reachable })
 }
 
 // countsForQuorum reports whether n counts towards the quorum. Without a leader no node is healthy, so
@@ -175,13 +189,13 @@ func (n Node) countsForQuorum(all []Node) bool {
 func AssessClusterHealth(nodes []Node) Health {
 	o := Health{}
 	o.Voters, o.Healthy = countVoters(nodes)
-	o.FailureTolerance = max(0, o.Healthy-quorum(o.Voters))
+	o.FailureTolerance = max(0, toleranceWithout(nodes))
 	leaderKnown := hasLeader(nodes)
 	o.Actions = recommendActions(nodes)
 	switch {
-	case o.Healthy < quorum(o.Voters) && isCommitting(nodes):
+	case o.Healthy < quorum.Size(o.Voters) && isCommitting(nodes):
 		o.State = StateImpaired
-	case o.Healthy < quorum(o.Voters):
+	case o.Healthy < quorum.Size(o.Voters):
 		o.State = StateStopped
 	case !leaderKnown:
 		o.State = StateLeaderless
@@ -254,7 +268,7 @@ func rejectsWork(nodes []Node) bool {
 			capacity++
 		}
 	}
-	return full > 0 && capacity < quorum(voters)
+	return full > 0 && capacity < quorum.Size(voters)
 }
 
 // EffectOfNodeLoss returns the effect of node id failing now.
@@ -264,7 +278,7 @@ func EffectOfNodeLoss(nodes []Node, id string) string {
 	switch {
 	case i < 0 || !nodes[i].Voter || !nodes[i].countsForQuorum(nodes):
 		return EffectNone
-	case healthy-1 < quorum(voters):
+	case healthy-1 < quorum.Size(voters), nodes[i].IsLeader && toleranceWithout(nodes, id) < 0: // only an election needs all links
 		return EffectQuorumLost
 	case nodes[i].IsLeader:
 		return EffectNewLeader
@@ -284,10 +298,12 @@ func EffectOfNodeRemoval(nodes []Node, id string) string {
 	if nodes[i].countsForQuorum(nodes) {
 		healthy--
 	}
+	demoted := slices.Clone(nodes)
+	demoted[i].Voter = false
 	switch {
-	case voters == 0 || healthy < quorum(voters):
+	case voters == 0 || healthy < quorum.Size(voters):
 		return EffectRejected
-	case healthy == quorum(voters):
+	case toleranceWithout(demoted) < 1:
 		return EffectNoSpare
 	}
 	return EffectSpare
@@ -301,7 +317,7 @@ func (o Health) Summary(nodes []Node) string {
 		StateLeaderless: "There is no leader. An election takes less than a second unless the disks are slow; check again. " +
 			"If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
 		StateStopped: fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. "+
-			"Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
+			"Nothing is decided until it has one.", o.Healthy, o.Voters, quorum.Size(o.Voters)),
 	}[o.State]
 	switch {
 	case isIsolated(nodes) && findRecoveryAdvice(nodes) != "":

@@ -3,6 +3,8 @@ package clusterhealth
 import (
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/cluster/quorum"
 )
 
 // hearsUnreachableLeader reports whether the reporting node gets heartbeats from a leader that it cannot
@@ -16,7 +18,7 @@ func isCommitting(nodes []Node) bool {
 	voters, _ := countVoters(nodes)
 	replicating := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return !n.Voter || !n.Healthy && !n.RejectsRequests })
 	hasHealthyLeader := slices.ContainsFunc(nodes, func(n Node) bool { return n.IsLeader && n.Healthy })
-	return hasHealthyLeader && len(replicating) >= quorum(voters) || hearsUnreachableLeader(nodes)
+	return hasHealthyLeader && len(replicating) >= quorum.Size(voters) || hearsUnreachableLeader(nodes)
 }
 
 // mayHaveQuorumElsewhere reports whether the voters that do not respond could be a working quorum.
@@ -24,7 +26,7 @@ func isCommitting(nodes []Node) bool {
 func mayHaveQuorumElsewhere(nodes []Node) bool {
 	voters, _ := countVoters(nodes)
 	unknown := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return !n.Voter || !n.MayBeRunning })
-	return len(unknown) >= quorum(voters)
+	return len(unknown) >= quorum.Size(voters)
 }
 
 // describeCutOff describes a cluster of which the reporting node sees too little.

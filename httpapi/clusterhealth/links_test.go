@@ -44,6 +44,37 @@ func TestSummarySaysWhichSiteMayFail(t *testing.T) {
 	}
 }
 
+func TestCutLinksLowerTheTolerance(t *testing.T) {
+	nodes := placeNodes("+++++", "aabbc")
+	nodes[3].CannotReach, nodes[4].CannotReach = []string{"n2", "n3"}, []string{"n2", "n3", "n4"}
+	if got := AssessClusterHealth(nodes).FailureTolerance; got != 0 {
+		t.Errorf("two voters reach only the leader, and %d failures are tolerated", got)
+	}
+	for id, want := range map[string]string{"n1": EffectQuorumLost, "n2": EffectContinues} {
+		if got := EffectOfNodeLoss(nodes, id); got != want {
+			t.Errorf("losing %s: got %s, want %s", id, got, want)
+		}
+	}
+	if got := EffectOfNodeRemoval(nodes, "n5"); got != EffectNoSpare {
+		t.Errorf("removing n5: got %s, want %s", got, EffectNoSpare)
+	}
+	if got, want := DescribeRegionRisk(nodes), "losing region a or b would stop writes"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestTemporaryQuorumSite(t *testing.T) {
+	for _, c := range []struct{ nodes, sites, primary, want string }{
+		{"+++.", "aabc", "", "a"}, {"+++..", "aaabc", "", "a"}, {"+++.", "abca", "", ""}, {"+++", "aab", "", ""}, {"+++..", "aaabc", "a", ""},
+	} {
+		nodes := placeNodes(c.nodes, c.sites)
+		MarkPrimarySite(nodes, c.primary)
+		if got := TemporaryQuorumSite(nodes); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
 func TestSharedAdviceIsGivenOnce(t *testing.T) {
 	actions := []Action{{Detail: "n1 is full (9 MiB): add memory"}, {Detail: "n2 is full (8 MiB): add memory"}}
 	dropRepeatedAdvice(actions)

@@ -14,7 +14,7 @@ type Site struct {
 	Voters    int
 	IsPrimary bool
 	MayVote   bool          // it has a node that is no read replica
-	MayFail   bool          // the healthy voters in other sites are a quorum
+	MayFail   bool          // the healthy voters in other sites are a connected quorum
 	Reachable bool          // one of its nodes responded
 	Lag       time.Duration // of its most current node, if Reachable
 }
@@ -30,10 +30,9 @@ func Sites(nodes []Node) (sites []Site) {
 	if len(bySite) < 2 {
 		return nil
 	}
-	voters, healthy := countHealthyVoters(nodes)
 	for _, name := range slices.Sorted(maps.Keys(bySite)) {
-		votersHere, healthyHere := countHealthyVoters(bySite[name])
-		site := Site{Name: name, Voters: votersHere, MayFail: healthy-healthyHere >= quorum(voters)}
+		voters, _ := countVoters(bySite[name])
+		site := Site{Name: name, Voters: voters, MayFail: toleranceWithout(nodes, NodesInSite(nodes, name)...) >= 0}
 		for _, n := range bySite[name] {
 			site.IsPrimary = site.IsPrimary || n.InPrimarySite
 			site.MayVote = site.MayVote || !n.ReadReplica
@@ -56,18 +55,6 @@ func (n Node) site(spansRegions bool) string {
 		return n.Region
 	}
 	return n.Zone
-}
-
-func countHealthyVoters(nodes []Node) (voters, healthy int) {
-	for _, n := range nodes {
-		if n.Voter {
-			voters++
-		}
-		if n.Voter && n.Healthy {
-			healthy++
-		}
-	}
-	return voters, healthy
 }
 
 // describeSites says which site may fail, and how far each standby site is behind. It omits those that were named as lost.

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/cluster/quorum"
 )
 
 // severalRegions is the minimum number of regions needed to survive the loss of one.
@@ -13,8 +15,7 @@ const severalRegions = 3
 // voterDistribution is the distribution of voters over regions.
 type voterDistribution []Node
 
-// advice describes lent votes or a voter distribution that only an operator can fix, or returns "". The
-// cluster fixes other distributions itself.
+// advice describes lent votes or a site that holds the quorum, or returns "".
 func (nodes voterDistribution) advice() string {
 	if lent := DescribeLentVotes(nodes); lent != "" {
 		return asSentence(lent)
@@ -25,37 +26,62 @@ func (nodes voterDistribution) advice() string {
 	if switchover := adviseOnSmallPrimarySite(nodes); switchover != "" {
 		return switchover
 	}
-	votes, capacity, all, named := map[string]int{}, map[string]int{}, 0, true
-	byRegion := spansRegions(slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.ReadReplica }))
-	kind := "Zone"
+	if at := slices.IndexFunc(nodes, func(n Node) bool { return n.ReadReplica && n.Voter }); at >= 0 {
+		return nodes[at].ID + " is configured as a read replica but remains a voter until another node can replace it. Add a voting node."
+	}
+	site, isTemporary := nodes.findEssentialSite()
+	if site == (essentialSite{}) {
+		return ""
+	}
+	risk := fmt.Sprintf("%s %s has %d of %d voters: losing it would lose the quorum.", site.kind, site.name, site.votes, site.allVotes)
+	if isTemporary {
+		return risk + " The votes are spread again once the other nodes are healthy and connected."
+	}
+	return risk + " " + fmt.Sprintf("Add a node in another %s.", strings.ToLower(site.kind))
+}
+
+// TemporaryQuorumSite returns the site that holds a quorum although the nodes allow the votes to be spread, or "".
+func TemporaryQuorumSite(nodes []Node) string {
+	if site, isTemporary := voterDistribution(nodes).findEssentialSite(); isTemporary {
+		return site.name
+	}
+	return ""
+}
+
+// An essentialSite has so many votes that the others are no quorum.
+type essentialSite struct {
+	kind, name      string
+	votes, allVotes int
+}
+
+// findEssentialSite returns the zero value if there is none, or if the operator has chosen it. isTemporary is set if
+// the cluster will spread the votes itself.
+func (nodes voterDistribution) findEssentialSite() (site essentialSite, isTemporary bool) {
+	eligible := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.ReadReplica })
+	votes, capacity, all := map[string]int{}, map[string]int{}, 0
+	byRegion, kind := spansRegions(eligible), "Zone"
 	if byRegion {
 		kind = "Region"
 	}
-	for _, n := range nodes {
-		if n.ReadReplica {
-			if n.Voter {
-				return n.ID + " is configured as a read replica but remains a voter until another node can replace it. Add a voting node."
-			}
-			continue
-		}
-		named = named && n.site(byRegion) != ""
+	for _, n := range eligible {
 		capacity[n.site(byRegion)]++
 		if n.Voter {
 			votes[n.site(byRegion)]++
 			all++
 		}
 	}
+	canSpread := len(capacity) >= severalRegions && canSurviveRegionLoss(capacity, all)
+	hasPrimary := slices.ContainsFunc(nodes, func(n Node) bool { return n.InPrimarySite })
 	// Voters in one site are the result of a switchover, or there is no other site.
-	if !named || len(votes) < 2 || len(capacity) >= severalRegions && canSurviveRegionLoss(capacity, all) {
-		return ""
+	if capacity[""] > 0 || len(votes) < 2 && !canSpread || canSpread && hasPrimary {
+		return essentialSite{}, false
 	}
-	for _, region := range slices.Sorted(maps.Keys(votes)) {
-		if votes[region] > all-quorum(all) {
-			return fmt.Sprintf("%s %s has %d of %d voters: losing it would lose the quorum. Add a node in another %s.",
-				kind, region, votes[region], all, strings.ToLower(kind))
+	for _, name := range slices.Sorted(maps.Keys(votes)) {
+		if votes[name] > all-quorum.Size(all) {
+			return essentialSite{kind, name, votes[name], all}, canSpread
 		}
 	}
-	return ""
+	return essentialSite{}, false
 }
 
 // canSurviveRegionLoss reports whether the voters can be placed so that losing any one region keeps the
@@ -63,7 +89,7 @@ func (nodes voterDistribution) advice() string {
 func canSurviveRegionLoss(capacity map[string]int, voters int) bool {
 	sum := 0
 	for _, n := range capacity {
-		sum += min(n, voters-quorum(voters))
+		sum += min(n, voters-quorum.Size(voters))
 	}
 	return sum >= voters
 }

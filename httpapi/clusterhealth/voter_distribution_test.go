@@ -17,7 +17,7 @@ func TestVoterDistributionAdvice(t *testing.T) {
 		"eu eu eu":         "", // in one region by choice
 		"- - -":            "",
 		"eu eu -":          "",
-		"eu eu us asia.":   "", // the cluster moves a vote
+		"eu eu us asia.":   "Region eu has 2 of 3 voters: losing it would lose the quorum. The votes are spread again",
 		"eu eu us asia.r":  "Region eu has 2 of 3 voters",
 		"eu eu eu us.r":    "",
 		"eu us asiar":      "n3 is configured as a read replica but remains a voter until another node can replace it.",

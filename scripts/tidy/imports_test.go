@@ -19,6 +19,9 @@ const atomicFilePackage = "cluster/atomicfile"
 // shellWordPackage likewise knows nothing of Rondo. Every layer that suggests commands may use it.
 const shellWordPackage = "fsm/shellword"
 
+// quorumPackage likewise knows nothing of Rondo. The status and voter placement must count failures alike.
+const quorumPackage = "cluster/quorum"
+
 // importTable defines the layers: rotation <- fsm <- cluster and httpapi <- cmd. The row of the
 // longest matching directory applies.
 var importTable = map[string]importRow{
@@ -52,6 +55,7 @@ var importTable = map[string]importRow{
 	"cluster/storage/memdisk": {},
 	"cluster/wire":            {tests: []string{"cluster/sim"}},
 	atomicFilePackage:         {},
+	quorumPackage:             {},
 	"cluster/gossip":          {},
 	"cluster/stopwatch":       {},
 	"cluster/sim":             {tests: []string{"cluster/...", "fsm/...", "rotation"}},
@@ -150,6 +154,9 @@ func allowedImports(f *sourceFile) (name string, allowed []string) {
 	}
 	if slices.Contains([]string{"cluster/backup", "cluster/recovery", "cluster/storage", "httpapi"}, name) {
 		allowed = append(allowed, atomicFilePackage)
+	}
+	if name == "cluster" || f.dir == "httpapi/clusterhealth" {
+		allowed = append(allowed, quorumPackage)
 	}
 	if len(row.code) > 0 {
 		allowed = append(allowed, shellWordPackage)

@@ -140,6 +140,7 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 				ClockSkewMs:  n.Skew.Milliseconds(),
 				ReasonCode:   n.ReasonCode,
 				PromotionDue: n.PromotionDue,
+				CannotReach:  n.CannotReach,
 				NodeLocation: httpapi.NodeLocation{Zone: n.Zone, Region: n.Region, RoundTripUs: n.RoundTrip.Microseconds(), ReadReplica: n.ReadReplica},
 				NodePace:     replicationPace(n),
 				DiskRoom:     httpapi.DiskRoom{Full: n.DiskFull, Free: n.DiskFree, Total: n.DiskTotal, SyncUs: n.SyncUs},

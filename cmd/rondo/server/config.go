@@ -384,6 +384,9 @@ func (c *Config) checkAdvertised() (errs []error) {
 }
 
 func (c *Config) checkVoters() (errs []error) {
+	if count := len(c.Cluster.InitialVoters); count > cluster.MaxServers {
+		errs = append(errs, fmt.Errorf("cluster.initial_voters lists %d nodes: a cluster has at most %d", count, cluster.MaxServers))
+	}
 	ids := make([]string, 0, len(c.Cluster.InitialVoters))
 	for i, v := range c.Cluster.InitialVoters {
 		if slices.Contains(ids, v.ID) {

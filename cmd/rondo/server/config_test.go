@@ -368,6 +368,7 @@ func TestConfigValidation(t *testing.T) {
 		{"cluster.bootstrap_expect is -1: use the number of nodes", func(c *Config) { c.Cluster.BootstrapExpect = -1 }},
 		{"cluster.bootstrap_expect requires gossip.listen and gossip.join", func(c *Config) { c.Cluster.BootstrapExpect, c.Gossip.Listen = 3, "" }},
 		{`cluster.initial_voters lists "n1" twice`, func(c *Config) { c.Cluster.InitialVoters = []VoterConfig{{"n1", "a:1"}, {"n1", "b:1"}} }},
+		{"cluster.initial_voters lists 16 nodes", func(c *Config) { c.Cluster.InitialVoters = make([]VoterConfig, 16) }},
 		{"cluster.initial_voters, entry 2: an id and an address with a port are required", func(c *Config) { c.Cluster.InitialVoters = []VoterConfig{{"n1", "a:1"}, {"n2", ""}} }},
 		{`cluster.initial_voters does not list this node, "n1"`, func(c *Config) { c.Cluster.InitialVoters = []VoterConfig{{"n2", "a:1"}} }},
 		{"", func(c *Config) { c.Cluster.InitialVoters = []VoterConfig{{"n1", "a:1"}, {"n2", "b:1"}, {"n3", "c:1"}} }},

@@ -26,6 +26,7 @@ var (
 	checkOK             = newMetricDesc("check_ok", "1 if the node passes a health check, by check; /readyz?verbose gives the reason.", "check")
 	failureTolerance    = newMetricDesc("nodes_may_fail", "Further node failures that the cluster tolerates before it loses its quorum. Exported by the leader only.")
 	voterCount          = newMetricDesc("voters", "Number of voters. Exported by the leader only.")
+	memberCount         = newMetricDesc("nodes", "Number of nodes, including non-voters. Exported by the leader only.")
 	followerLag         = newMetricDesc("follower_lag_entries", "Replication lag of a node in entries, at its last response. Exported by the leader only, and not after a minute without a response.", "node")
 	followerBytes       = newMetricDesc("follower_lag_bytes", "Replication lag of a node in bytes. Exported by the leader only.", "node")
 	followerAge         = newMetricDesc("follower_lag_seconds", "Replication lag of a node, as the age of the oldest entry that it has not applied. Exported by the leader only.", "node")
@@ -53,7 +54,8 @@ var (
 // Describe implements prometheus.Collector.
 func (f *healthCollector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{buildInfo, manualInfo, checkOK, failureTolerance, voterCount, followerLag, followerBytes, followerAge, roundTrip, diskFree, diskSize, diskNeeded, checkpointAge,
-		timeOffset, upgradeUnfinished, longestWait, longestAttendedWait, siteMayFail, votingSites, siteLag, lostEntries, clusterReplaced} {
+		timeOffset, upgradeUnfinished, longestWait, longestAttendedWait, siteMayFail, votingSites, siteLag, lostEntries, clusterReplaced,
+		memberCount} {
 		ch <- d
 	}
 	describeMemoryMetrics(ch)
@@ -71,9 +73,10 @@ func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 	for _, check := range f.group.Health() {
 		gauge(checkOK, boolToFloat(check.OK), check.Name)
 	}
-	collectMemberGauges(g, gauge)
+	nodes := toHealthNodes(g.Members, v)
+	collectMemberGauges(g, clusterhealth.AssessClusterHealth(nodes), gauge)
 	collectMemoryMetrics(g, ch)
-	sites := sitesOfMembers(g.Members, v)
+	sites := clusterhealth.Sites(nodes)
 	if len(sites) > 0 {
 		gauge(votingSites, float64(countVotingSites(sites, v)))
 	}
@@ -104,13 +107,13 @@ func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 }
 
 // collectMemberGauges exports the leader's view of the nodes.
-func collectMemberGauges(g cluster.EarlyWarningMetrics, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
+func collectMemberGauges(g cluster.EarlyWarningMetrics, health clusterhealth.Health, gauge func(*prometheus.Desc, float64, ...string)) {
 	if len(g.Members) == 0 {
 		return
 	}
-	more, voters := g.FailureTolerance()
-	gauge(failureTolerance, float64(more))
-	gauge(voterCount, float64(voters))
+	gauge(failureTolerance, float64(health.FailureTolerance))
+	gauge(voterCount, float64(health.Voters))
+	gauge(memberCount, float64(len(g.Members)))
 	for _, m := range g.Members {
 		if m.Responds {
 			gauge(followerLag, float64(m.Behind), m.ID)
@@ -123,17 +126,16 @@ func collectMemberGauges(g cluster.EarlyWarningMetrics, gauge func(d *prometheus
 	}
 }
 
-// sitesOfMembers counts a node's silence as lag, so that a lost standby does not look current.
-func sitesOfMembers(members []cluster.MemberMetrics, v *store.State) []clusterhealth.Site {
-	var nodes []clusterhealth.Node
+// toHealthNodes counts a node's silence as lag, so that a lost standby does not look current.
+func toHealthNodes(members []cluster.MemberMetrics, v *store.State) (nodes []clusterhealth.Node) {
 	for _, m := range members {
 		row, _ := v.Nodes.Announced(store.NodeID(m.ID))
 		nodes = append(nodes, clusterhealth.Node{
 			Voter: m.Voter, Healthy: m.Healthy, Reachable: true, Region: row.Region, Zone: row.Zone, Lag: m.Lag.Age + m.SilentFor,
-			ReadReplica: row.ReadReplica,
+			ID: m.ID, IsLeader: m.Leader, ReadReplica: row.ReadReplica, CannotReach: m.CannotReach,
 		})
 	}
-	return clusterhealth.Sites(nodes)
+	return nodes
 }
 
 // countVotingSites tells the alerts whether the cluster is meant to survive the loss of any site.

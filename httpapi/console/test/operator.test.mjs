@@ -64,6 +64,14 @@ test("a node that is cut off does not claim that the quorum is lost, and notices
   await page.close();
 });
 
+test("a region that holds the quorum for now is named", async () => {
+  const json = { ...(await callApi(first, "GET", "/cluster/health")), quorum_site: "eu" };
+  const page = await openPage(browser, `${first.url}/#/cluster`);
+  await page.route("**/v1/cluster/health", (route) => route.fulfill({ json }));
+  await page.getByText("For now, eu holds a quorum").waitFor();
+  await page.close();
+});
+
 /** Shows the cluster as if its nodes were where `places` says; all else is true. */
 const mockNodeRegions = (page, places) =>
   page.route("**/v1/cluster/health", async (route) => {

@@ -21,7 +21,7 @@ type healthView struct {
 	Says    string               `json:"says"`     // A human-readable summary, with the next step.
 	Voters  int                  `json:"voters"`   // The number of voters.
 	Healthy int                  `json:"healthy"`  // The number of healthy voters or, while there is no leader, of reachable voters.
-	MayFail int                  `json:"may_fail"` // How many more voters can fail without losing quorum.
+	MayFail int                  `json:"may_fail"` // How many more voters can fail and leave a quorum that is healthy and connected.
 	ToDo    []operatorActionView `json:"to_do"`    // Recommended actions, most urgent first.
 	Nodes   []rest.NodeStatus    `json:"nodes"`    // The nodes, as in the node list.
 
@@ -34,6 +34,9 @@ type healthView struct {
 	URLMayFail *int `json:"url_may_fail,omitempty"`
 
 	PrimarySite string `json:"primary_site,omitempty"` // The site that should hold all voters. Omitted if there is none.
+
+	// The region or zone that holds a quorum until the votes can be spread again, as while another is lost. Omitted if there is none.
+	QuorumSite string `json:"quorum_site,omitempty"`
 
 	Outgoing outgoingView         `json:"outgoing"` // The status of outgoing requests to other systems.
 	Webhooks []webhookTroubleView `json:"webhooks"` // Webhooks that need attention.
@@ -75,6 +78,7 @@ func (h *Handlers) getHealth(a *rest.API, c *rest.Request) (rest.Response, error
 		AcceptsWork: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
 	view.URLMayFail = urlMayFail
 	view.PrimarySite = v.Settings.Regions.PrimarySite
+	view.QuorumSite = clusterhealth.TemporaryQuorumSite(known)
 	view.Connectors = connectorsWithFailedItems(v)
 	view.Notices = append(healthNotices(v, nodes), h.DescribeSetupProblems(a, v, c.Principal.Caller(v))...)
 	for _, d := range o.Actions {
@@ -122,7 +126,7 @@ func nodesWithLossImpact(a *rest.API, c *rest.Request) ([]rest.NodeStatus, []clu
 		known = append(known, clusterhealth.Node{
 			ID: n.ID, Voter: n.Role == "voter", IsLeader: n.Leader, Reachable: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.Full,
 			Region: n.Region, ReadReplica: n.ReadReplica, Zone: n.Zone, Lag: time.Duration(n.LagMs) * time.Millisecond,
-			ReasonCode: n.ReasonCode,
+			ReasonCode: n.ReasonCode, CannotReach: n.CannotReach,
 		})
 		for _, c := range n.Failing {
 			known[len(known)-1].RecordFailedCheck(c.Name, c.Detail)

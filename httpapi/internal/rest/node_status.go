@@ -76,6 +76,9 @@ type NodeCondition struct {
 
 	PromotionDue bool `json:"promotion_due,omitempty"` // True on a leader that waits to make a node a voter.
 
+	// The ids of the running nodes that this node cannot reach. Omitted if there are none.
+	CannotReach []string `json:"cannot_reach,omitempty"`
+
 	NodeLocation
 	NodePace
 	DiskRoom

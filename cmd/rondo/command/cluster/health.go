@@ -52,7 +52,7 @@ func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
 	for _, n := range nodes {
 		known = append(known, clusterhealth.Node{
 			ID: n.ID, Voter: n.Role == "voter", IsLeader: n.Leader, Reachable: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.DiskFull,
-			Region: n.Region, Zone: n.Zone, ReadReplica: n.ReadReplica, ReasonCode: n.ReasonCode,
+			Region: n.Region, Zone: n.Zone, ReadReplica: n.ReadReplica, ReasonCode: n.ReasonCode, CannotReach: n.CannotReach,
 		})
 		for _, c := range n.Failing {
 			known[len(known)-1].RecordFailedCheck(c.Name, c.Detail)

@@ -52,6 +52,7 @@ type nodeStatus struct {
 	Memory         *memoryStatus
 	Backups        *backupStatus
 	SharedSettings map[string]string `json:"shared_settings"`
+	CannotReach    []string          `json:"cannot_reach"`
 	Failing        []struct{ Name, Detail string }
 	Problems       []struct{ Code, Detail string }
 }

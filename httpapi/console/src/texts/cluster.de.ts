@@ -38,6 +38,8 @@ export const cluster: Texts["cluster"] = {
   },
   restoreQuorum:
     "{node} ist nicht erreichbar. Starten Sie den Knoten neu, um das Quorum wiederherzustellen. Ist der Server dauerhaft ausgefallen, folgen Sie dem Runbook.",
+  quorumSite:
+    "Das Quorum liegt vorübergehend in {site}. Fällt dieser Standort aus, sind keine Zuweisungen möglich. Die Stimmen werden wieder verteilt, sobald die übrigen Knoten fehlerfrei und verbunden sind.",
   runbook: "Runbook öffnen",
   ifLost: {
     standstill: "Fällt {node} aus, geht das Quorum verloren und es wird nichts zugewiesen, bis ein Knoten wieder läuft.",

@@ -44,6 +44,8 @@ export const cluster = {
   } satisfies Record<OperatorDeed["do"], string>,
   /** Replaces `toDo.start_node` when quorum is lost, because removing or adding a node requires quorum. */
   restoreQuorum: "{node} is unreachable. Restart it to restore quorum. If the machine is permanently lost, follow the runbook.",
+  quorumSite:
+    "For now, {site} holds a quorum, so losing it would stop assignments. The votes are spread again once the other nodes are healthy and connected.",
   runbook: "Open the runbook",
   ifLost: {
     standstill: "If {node} fails, quorum is lost and assignments stop until a node recovers.",

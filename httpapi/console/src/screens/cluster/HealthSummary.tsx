@@ -35,6 +35,7 @@ export function HealthSummary({ health, cluster, lost }: Props) {
               <ManualLinks text={describeRecommendedAction(action, health)} />
             </li>
           ))}
+        {!lost && !cutOff && health?.quorum_site && <li>{interpolate(t.cluster.quorumSite, { site: health.quorum_site })}</li>}
         {!lost &&
           health?.notices?.map((notice) => (
             <li key={notice}>

@@ -55,7 +55,7 @@ function roleLabel({ leader, role }: Machine): string {
 function describeFailureImpact({ id, role, if_lost }: Machine, { may_fail }: ClusterHealth): string {
   const texts = t.cluster.ifLost;
   if (if_lost === "nothing") return interpolate(role === "voter" ? texts.missing : texts.noVote, { node: id });
-  const after = if_lost !== "standstill" && may_fail === 1 ? ` ${texts.thenNone}` : "";
+  const after = if_lost !== "standstill" && may_fail <= 1 ? ` ${texts.thenNone}` : "";
   return interpolate(texts[if_lost], { node: id }) + after;
 }
 
