@@ -53664,7 +53664,7 @@ components:
             $ref: '#/components/schemas/EscalationInput'
           nullable: true
           x-omitempty: true
-          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order. Except for `next`, each runs at most once until someone replies or a person decides about the conversation.
+          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order, except that `supervisors` precedes `next`. Only `next` succeeds more than once before someone replies or a person decides about the conversation.
         service_level:
           type: object
           allOf:
@@ -57681,7 +57681,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Escalation'
-          description: Up to 10 escalation steps, which run independently. Steps that are due at the same time run in list order. Each runs at most once until there is a reply or a person makes a decision.
+          description: Up to 10 escalation steps, which run independently. Steps that are due at the same time run in list order, except that `supervisors` precedes `next`. Only `next` succeeds more than once before there is a reply or a person makes a decision.
         service_level:
           type: object
           allOf:
@@ -58000,7 +58000,7 @@ components:
             $ref: '#/components/schemas/EscalationInput'
           nullable: true
           x-omitempty: true
-          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order. Except for `next`, each runs at most once until someone replies or a person decides about the conversation.
+          description: The actions to take when a conversation waits too long, at most 10. Their timers are independent, and escalations that are due together run in list order, except that `supervisors` precedes `next`. Only `next` succeeds more than once before someone replies or a person decides about the conversation.
         service_level:
           type: object
           allOf:
@@ -58053,7 +58053,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Escalation'
-          description: Up to 10 escalation steps, which run independently. Steps that are due at the same time run in list order. Each runs at most once until there is a reply or a person makes a decision.
+          description: Up to 10 escalation steps, which run independently. Steps that are due at the same time run in list order, except that `supervisors` precedes `next`. Only `next` succeeds more than once before there is a reply or a person makes a decision.
         service_level:
           type: object
           allOf:

@@ -45,8 +45,8 @@ type teamRules struct {
 	AssignmentMessage *string `json:"assignment_message"`
 
 	// Up to 10 escalation steps, which run independently. Steps that are due at the same time
-	// run in list order. Each runs at most once until there is a reply or a person makes a
-	// decision.
+	// run in list order, except that `supervisors` precedes `next`. Only `next` succeeds more than
+	// once before there is a reply or a person makes a decision.
 	Escalations []escalationView `json:"escalations"`
 
 	// The target for replies, unless a conversation's inbox has its own; null for none.
