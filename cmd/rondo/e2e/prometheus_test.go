@@ -22,6 +22,8 @@ type prometheusServer struct {
 	url     string
 	config  string // the file's path
 	process *process
+
+	hasDroppedTargets bool
 }
 
 // The windows, `for:` and waiting times of alerts.yml are divided by alertSpeedup. Each `for:` is also
@@ -108,6 +110,7 @@ func (p *prometheusServer) dropTargets(t *testing.T) {
 	if err := os.WriteFile(p.config, []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	p.hasDroppedTargets = true
 	p.process.signal(t, syscall.SIGHUP)
 }
 
@@ -168,7 +171,10 @@ func (p *prometheusServer) firingAlerts(t *testing.T) []string {
 				t.Errorf("%s: its %s is %q", a.Labels["alertname"], name, text)
 			}
 		}
-		if link := a.Annotations["runbook_url"]; !runbookURL.MatchString(link) {
+		link := a.Annotations["runbook_url"]
+		mayLackNodes := p.hasDroppedTargets || a.Labels["alertname"] == "RondoNoTargets" // which also fires before the first scrape
+		isPackagedCopy := strings.HasPrefix(link, "file:///usr/share/doc/rondo/manual/runbook.md#")
+		if !runbookURL.MatchString(link) && !(mayLackNodes && isPackagedCopy) {
 			t.Errorf("%s: its runbook_url is %q", a.Labels["alertname"], link)
 		}
 		list = append(list, a.Labels["job"]+"/"+a.Labels["alertname"])
