@@ -113,7 +113,7 @@ func (tx *Tx) callerAgent() store.Agent {
 // authorizeAgent rejects a guarded command that the agent may not run on its particular target.
 // Callers that are not agents always pass.
 func (tx *Tx) authorizeAgent(c Command, by store.Agent) error {
-	if r := rejectActionAffectingColleagues(tx.State, c, by); r != nil {
+	if r := cmp.Or(rejectActionAffectingColleagues(tx.State, c, by), tx.rejectBotAfterHandoff(c, by)); r != nil {
 		return r
 	}
 	g, ok := c.(restrictedCommand)
@@ -275,6 +275,7 @@ func rejectChangeAffectingColleagues(s *store.State, c Command, row store.Conver
 	_, member := s.Members.Lookup(team.Handle, by.Handle)
 	_, claims := c.(ClaimConversation)
 	_, replies := c.(AddMessage)
+	isTakenByReply := row.Assignment.Assignee == 0 || endsPendingByReply(s, &row)
 	switch {
 	case !isPlainTeamMember(s, team, by), row.Assignment.Assignee == by.Handle, offered && offer.Agent == by.Handle:
 		return nil
@@ -282,7 +283,7 @@ func rejectChangeAffectingColleagues(s *store.State, c Command, row store.Conver
 		return store.Reject(store.NotPermitted, "conversation %q is offered to %q, and only a supervisor can change it until the offer ends", row.ID, s.Agents.IDOf(offer.Agent))
 	case !s.Settings.RestrictAgents:
 		return nil
-	case (claims || replies && row.Assignment.Assignee == 0) && (member || !inTeam):
+	case (claims || replies && isTakenByReply) && (member || !inTeam):
 		return nil
 	}
 	return store.Reject(store.NotPermitted, "while restrict_agents is on, agents can change only their own conversations and claim those of their teams; ask a supervisor to change conversation %q", row.ID)

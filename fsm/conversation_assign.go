@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -150,8 +151,8 @@ func agentOrNobody(id store.AgentID) store.Message {
 	return store.FormatMessage("%q", id)
 }
 
-// ClaimConversation lets an agent take an unassigned conversation. If two agents claim it at the
-// same time, exactly one succeeds.
+// ClaimConversation lets an agent take an unassigned conversation, or a pending one from its bot. If two agents claim
+// it at the same time, exactly one succeeds. Where only supervisors reassign, only they can claim from a bot.
 type ClaimConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -185,10 +186,12 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NoAccess, "agent %q has no access to inbox %q; grant access, or ask a supervisor to assign conversation %q", agent.ID, inbox.ID, row.ID)
 	}
 	tx.subject = row.Handle
-	if err := tx.rejectTakingFromBot(row, agent); err != nil {
+	takesOver := tx.mayTakeOver(&row, agent) && tx.Has(feature.PeopleTakeOver)
+	if err := tx.rejectTakingFromBot(row, agent); err != nil && !takesOver {
 		return store.Result{}, err
 	}
-	if row.Assignment.State == store.StateAssigned && (row.Assignment.Assignee != agent.Handle || isAlreadyAssignedTo(row, agent)) {
+	isTaken := row.Assignment.State == store.StateAssigned && !takesOver
+	if isTaken && (row.Assignment.Assignee != agent.Handle || isAlreadyAssignedTo(row, agent)) {
 		if row.Assignment.Assignee == agent.Handle {
 			tx.lastDecision = tx.LastDecision(row)
 			result := tx.conversationResult(false)

@@ -14,15 +14,15 @@ import (
 // it until the handoff. status is the status that the caller requested; "" lets the inbox
 // decide.
 func (tx *Tx) routeNewConversation(c *store.Conversation, inbox store.Inbox, status string) {
-	bot, exists := botOf(tx.State, inbox)
+	bot, skipped := botForNewConversation(tx.State, inbox)
 	switch {
-	case status != store.StatusOpen.String() && exists:
+	case status != store.StatusOpen.String() && skipped == store.NoteNone:
 		tx.setNewConversationPending(c, inbox, bot)
 	case status == store.StatusPending.String():
 		tx.setNewConversationPending(c, inbox, 0)
 	default:
 		if status == "" && inbox.Rules.Bot != 0 {
-			tx.notes = append(tx.notes, store.BotAbsent)
+			tx.notes = append(tx.notes, skipped)
 		}
 		tx.route(c, inbox, store.ConversationOpened)
 	}
@@ -50,6 +50,32 @@ func botOf(s *store.State, inbox store.Inbox) (store.AgentHandle, bool) {
 	return inbox.Rules.Bot, isBotAvailable(s, inbox.Rules.Bot)
 }
 
+// botForNewConversation returns the inbox's bot, and the note that says why it is skipped, if it is. A customer who
+// returns to a conversation is exempt from the limit, because only the bot knows that conversation.
+func botForNewConversation(s *store.State, inbox store.Inbox) (bot store.AgentHandle, skipped store.DecisionNote) {
+	switch bot, isAvailable := botOf(s, inbox); {
+	case !isAvailable:
+		return bot, store.BotAbsent
+	case isBotAtLimit(s, bot) && s.Has(feature.FullBotsBypassed):
+		return bot, store.BotAtCapacity
+	default:
+		return bot, store.NoteNone
+	}
+}
+
+// isBotAtLimit also counts pending conversations, which are no part of an agent's load.
+func isBotAtLimit(s *store.State, bot store.AgentHandle) bool {
+	own := store.LoadKey{Agent: bot}
+	limit, load := s.CapacityLimit(own), s.OpenConversationLoad(own)
+	for range s.Conversations.PendingWith(bot) {
+		if load >= limit {
+			break
+		}
+		load++
+	}
+	return limit > 0 && load >= limit
+}
+
 // isBotAvailable reports whether a bot can take conversations. A bot needs no presence, but once it
 // has one it is bypassed unless available, for example after its lease expires.
 func isBotAvailable(s *store.State, handle store.AgentHandle) bool {
@@ -67,7 +93,9 @@ func (tx *Tx) handOffFromBot(c *store.Conversation, event store.EventType) {
 	if event == store.ConversationHandedOff && tx.Has(feature.HandoffsAvoidBot) {
 		deprioritizeAgent(tx.State, c, c.Assignment.Assignee) // the bot may be a member of the team
 	}
-	if had := c.Assignment.Assignee; had != 0 && inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == had {
+	had := c.Assignment.Assignee
+	isDefaultAssignee := had != 0 && inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == had
+	if isDefaultAssignee && !(hasExplicitDestination(tx.State, *c) && tx.Has(feature.TransfersHandOff)) {
 		tx.leaveUnassigned(c, inbox.Team, store.CauseMode, event) // routing would give it straight back to the bot
 		return
 	}
@@ -155,7 +183,8 @@ func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
 }
 
 // HandOffConversation hands a pending conversation, which is with a bot or unassigned, to the
-// inbox's normal routing. A turn is used only at this point.
+// inbox's normal routing. A turn is used only at this point. After a transfer has handed the conversation off, the
+// request succeeds and changes nothing.
 type HandOffConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -185,6 +214,9 @@ func (c HandOffConversation) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case err != nil:
 		return store.Result{}, err
+	case !CanHandOff(tx.State, &row) && wasHandedOffToTeam(tx.State, row) && tx.Has(feature.TransfersHandOff):
+		tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
+		return tx.conversationResult(false), nil
 	case !CanHandOff(tx.State, &row):
 		return store.Result{}, store.Reject(store.NotPending, "conversation %q is %s, not pending, so it cannot be handed off; requeue or assign it instead", row.ID, row.Status)
 	}
@@ -198,4 +230,13 @@ func (c HandOffConversation) apply(tx *Tx) (store.Result, error) {
 		result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
 	}
 	return result, nil
+}
+
+// wasHandedOffToTeam reports whether c was handed off to a chosen team, and no person has decided about it since.
+func wasHandedOffToTeam(s *store.State, c store.Conversation) bool {
+	rec, _ := findRecentRecord(s, c, func(rec *store.Record) bool {
+		isByPerson := rec.Decision != nil && isDecidedByPerson(s, *rec)
+		return isByPerson || rec.Event == store.ConversationHandedOff || rec.Event == store.ConversationIsClosed
+	})
+	return rec.Event == store.ConversationHandedOff && hasExplicitDestination(s, c)
 }

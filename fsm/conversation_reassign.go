@@ -65,12 +65,13 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	bot := by.Kind == store.Bot
+	takesFromBot := assignee.Kind == store.Bot && assignee.Handle != by.Handle && to.Handle == by.Handle
 	switch restricted := inbox.Rules.Reassign == store.ReassignSupervisors; {
 	case bot && !tx.State.AgentHasAccess(inbox, by.Handle):
 		return store.Reject(store.NoAccess, "bot %q has no access to inbox %q; grant it access, or have someone else reassign conversation %q", by.ID, inbox.ID, row.ID)
 	case by.Role == store.RoleAdmin || store.SupervisesTeam(team, by):
 		return nil
-	case assignee.Kind == store.Bot && assignee.Handle != by.Handle && to.Handle == by.Handle:
+	case takesFromBot && (bot || !tx.Has(feature.PeopleTakeOver)):
 		return store.Reject(store.NotPermitted, "bot %q is handling conversation %q; hand the conversation off, or ask a supervisor to reassign it", assignee.ID, row.ID)
 	case restricted && assignee.Handle != 0 && assignee.Handle != by.Handle:
 		return store.Reject(store.NotPermitted, "%q is the assignee of conversation %q, and inbox %q only lets supervisors reassign it; ask a supervisor", assignee.ID, row.ID, inbox.ID)

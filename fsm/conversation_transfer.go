@@ -12,7 +12,7 @@ import (
 // TransferConversation transfers a conversation to a team. An assignee who is a member of that
 // team and has capacity there keeps it, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation
 // assigns it, using a turn, or it waits to be claimed if the team has no automatic assignment.
-// Later requeues return it to this team.
+// Later requeues return it to this team. A pending conversation is handed off to the team.
 type TransferConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -32,7 +32,6 @@ type TransferConversation struct {
 	Reason DecisionReason `json:"reason" cbor:"6,keyasint,omitempty"`
 	// Take the conversation from its assignee even if they are a member of the team, or if it is
 	// already in that team. The rotation returns it to them only if no other member is eligible.
-	// A bot keeps a pending conversation.
 	Reassign bool `json:"reassign" cbor:"7,keyasint,omitempty" since:"7"`
 	// Replaces the conversation's whole requirement before it is routed. `{}` removes the requirement. If omitted, it is unchanged.
 	Requires *store.Requirement `json:"requires" cbor:"40,keyasint,omitempty" since:"14"`
@@ -101,6 +100,10 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	if err := tx.rejectUpdate(&row, c.update()); err != nil {
 		return store.Result{}, err
 	}
+	// A rule only chooses the team for a later handoff, because it would otherwise bypass the bot for every customer.
+	if row.Status == store.StatusPending && tx.rules.current == nil && tx.Has(feature.TransfersHandOff) {
+		return c.handOff(tx, row, team)
+	}
 	leavesAssignee := c.Reassign || c.update().disqualifiesAssignee(tx.State, row, team.Handle)
 	reassigns := leavesAssignee && responsibleAgent(&row) != 0 && !isWithBot(tx.State, &row)
 	idle := row.Assignment.Team == team.Handle && !reassigns && !c.update().changesRequirement(&row)
@@ -118,6 +121,24 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	tx.callerReason = string(c.Reason)
 	tx.transferToTeam(&row, team, reassigns, c.update())
+	result := tx.conversationResult(false)
+	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
+	return result, nil
+}
+
+// handOff transfers a pending conversation.
+func (c TransferConversation) handOff(tx *Tx, row store.Conversation, team store.Team) (store.Result, error) {
+	expected := reassignment{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision}
+	if by := tx.caller().Agent; by.Handle == row.Assignment.Assignee && !c.IfAssignee.Set {
+		expected.ifAssignee = ExpectedAssignee{Set: true, Agent: by.ID} // the bot overrides nobody if a person has given it back
+	}
+	if err := tx.rejectReassignment(row, expected); err != nil {
+		return store.Result{}, err
+	}
+	tx.callerReason = string(c.Reason)
+	c.update().applyTo(tx.State, &row)
+	row.HomeTeam, row.Constraints = team.Handle, nil
+	tx.handOffFromBot(&row, store.ConversationHandedOff)
 	result := tx.conversationResult(false)
 	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
 	return result, nil

@@ -15,6 +15,9 @@ func (k *routingChecker) checkWaits() {
 		if isPossible {
 			counts[w.WaitClass]++
 			k.checkWaitIsNoticed(c, w, counts[w.WaitClass] == 1)
+			if w.Reason == store.WaitBot && c.IsPendingWithAssignee() {
+				k.checkSilentBot(c, w)
+			}
 			if w.Reason == store.WaitAssigneeAbsent {
 				k.checkAttendedMark(c)
 			}
@@ -35,6 +38,25 @@ func (k *routingChecker) checkWaits() {
 		if difference != 0 {
 			k.report("wrong count: the index lacks %d waits of %+v", difference, class)
 		}
+	}
+}
+
+// checkSilentBot checks the invariant of bot_silence.go.
+func (k *routingChecker) checkSilentBot(c *store.Conversation, w store.Wait) {
+	s := k.tx.State
+	rules, bot := s.Inboxes.Find(c.Inbox).Rules, s.Agents.Find(c.Assignment.Assignee)
+	terms, _ := s.TermsOfWait(w.WaitClass)
+	w.SinceMs = max(w.SinceMs, c.Assignment.SinceMs)
+	hasReported := bot.FirstMessageMs != 0 && bot.FirstMessageMs <= w.SinceMs+terms.AlertAfterMs
+	if rules.Bot != bot.Handle || rules.SilentBotKeeps || !hasReported || !terms.Notifies {
+		return
+	}
+	clock := s.WaitClockOf(w.TeamInbox)
+	dueMs := s.AlertDeadline(&clock, w, terms)
+	mayHaveBeenTicket := dueMs <= s.NowMs && s.Connectors.Len() > 0
+	hasTimer := s.Timers.Find(clock.Timer()) != nil && clock.DueMs <= max(dueMs, s.NowMs)
+	if dueMs != 0 && !mayHaveBeenTicket && !hasTimer {
+		k.report("silent bot: %s must be handed off at %d, and has the clock %+v", c.ID, dueMs, clock)
 	}
 }
 

@@ -106,7 +106,8 @@ func (tx *Tx) continueAfterFormRules() {
 		}
 		tx.resetCommandState()
 		inbox, _ := tx.Inboxes.Get(lead.Inbox)
-		if bot, exists := botOf(tx.State, inbox); exists && lead.AwaitsRule() && lead.Status == store.StatusOpen {
+		bot, skipped := botForNewConversation(tx.State, inbox)
+		if skipped == store.NoteNone && lead.AwaitsRule() && lead.Status == store.StatusOpen {
 			tx.subject, tx.triggerOverride = handle, store.ConversationOpened
 			lead.Status = store.StatusPending
 			tx.setPending(&lead, inbox, bot, store.ConversationAssigned)

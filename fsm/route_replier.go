@@ -18,6 +18,9 @@ func (a InboxAssignment) replySettings() store.ReplySettings {
 func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
+	if known && endsPendingByReply(tx.State, c) {
+		return tx.takeOverByReply(c, by)
+	}
 	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound &&
 		c.Assignment.State != store.StateExternal && c.Status != store.StatusClosed && !c.IsStandaloneLead()
 	if !tx.Has(feature.AssignToReplier) {

@@ -214,6 +214,8 @@ var gatedEnumValues = map[string]uint32{
 	"event agent.redistributed": 8,
 
 	"note owner_cannot_serve": 17,
+	"note bot_at_capacity":    17,
+	"note bot_silent":         17,
 
 	"note shared_ring":            6,
 	"warning weights_with_offers": 6,

@@ -128,6 +128,7 @@ func (tx *Tx) handleWaitTimer(t store.Timer) {
 		rec.Team, rec.Inbox = at.Team, at.AlertGroup().Inbox
 		tx.emit(rec, nil)
 	}
+	tx.handOffFromSilentBot(at)
 	tx.resetWaitTimer(at)
 }
 
@@ -224,11 +225,21 @@ func (tx *Tx) resetWaitTimer(at store.TeamInbox) {
 	}
 }
 
-// advanceWaitTimer moves the clock's timer to the next alert of a class, if that is earlier. The caller stores the clock.
+// advanceWaitTimer moves the clock's timer to the next alert or handoff of a class, if that is earlier. The caller stores the clock.
 func (tx *Tx) advanceWaitTimer(clock *store.WaitClock, class store.WaitClass) {
-	w, found := findUncoveredWait(tx.State, clock, class)
-	dueMs := max(w.dueMs, tx.NowMs) // after the timers that are due already, which can end the wait
-	if !found || w.dueMs == 0 || clock.DueMs != 0 && clock.DueMs <= dueMs {
+	if w, found := findUncoveredWait(tx.State, clock, class); found {
+		tx.advanceWaitTimerTo(clock, w.dueMs)
+	}
+	if class.Reason == store.WaitBot {
+		_, dueMs := findNextSilentHandoff(tx.State, clock)
+		tx.advanceWaitTimerTo(clock, dueMs)
+	}
+}
+
+// advanceWaitTimerTo ignores a deadline of 0.
+func (tx *Tx) advanceWaitTimerTo(clock *store.WaitClock, deadlineMs int64) {
+	dueMs := max(deadlineMs, tx.NowMs) // after the timers that are due already, which can end the wait
+	if deadlineMs == 0 || clock.DueMs != 0 && clock.DueMs <= dueMs {
 		return
 	}
 	tx.Timers.Delete(clock.Timer())

@@ -63,7 +63,8 @@ func (tx *Tx) trackWait(c *store.Conversation) {
 	if w.SinceMs < tx.NowMs && w.WaitClass != earlier.WaitClass {
 		tx.moveAlertState(w, earlier.WaitClass, continues)
 	}
-	if (!waited || w != earlier) && (w.Reason != store.WaitAssigneeAbsent || !tx.IsAtWork(assignee, w.Team)) {
+	mayBeHandedOff := assignee != nil && assignee.FirstMessageMs != 0 // even if the wait began before the bot had c
+	if (!waited || w != earlier || mayBeHandedOff) && (w.Reason != store.WaitAssigneeAbsent || !tx.IsAtWork(assignee, w.Team)) {
 		tx.waitChanges.waits = append(tx.waitChanges.waits, changedWait{w, !continues})
 	}
 }

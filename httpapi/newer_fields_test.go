@@ -32,6 +32,7 @@ var newerFieldSamples = map[string]string{
 	"/v1/inboxes/{id} assignment.reply_goes_to": `{"name":"X","assignment":{"reply_goes_to":"inbox"}}`,
 
 	"/v1/inboxes/{id} assignment.allow_unassigned_forms": `{"name":"X","assignment":{"allow_unassigned_forms":true}}`,
+	"/v1/inboxes/{id} assignment.hand_off_unanswered":    `{"name":"X","assignment":{"hand_off_unanswered":false}}`,
 
 	"/v1/webhooks/{id} content_type": `{"name":"X","url":"https://crm.example.com/","content_type":"application/json"}`,
 

@@ -7367,6 +7367,7 @@ paths:
                       set_owner: never
                       reassign: anyone
                       bot: null
+                      hand_off_unanswered: true
                       hours: null
                       outside_hours: assign
                       answering_takes: true
@@ -7505,6 +7506,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -7686,6 +7688,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -7848,6 +7851,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -7955,6 +7959,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -8142,6 +8147,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -8330,6 +8336,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -8687,6 +8694,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -8861,6 +8869,7 @@ paths:
                   set_owner: never
                   reassign: anyone
                   bot: null
+                  hand_off_unanswered: true
                   hours: null
                   outside_hours: assign
                   answering_takes: true
@@ -9527,6 +9536,7 @@ paths:
                     excluded_waits: alert
                     form_owners: use
                     forms: assign
+                    hand_off_unanswered: true
                     hours: null
                     known_without_owner: rotation
                     last_assignee: false
@@ -13218,6 +13228,7 @@ paths:
             * `conversation_closed`: Conversation is closed.
             * `decided_by_person`: Decided by a person.
             * `decision_changed`: Decision has changed.
+            * `not_pending`: Conversation is not pending.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -13226,7 +13237,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [assignee_changed, at_capacity, conversation_closed, decided_by_person, decision_changed, upgrade_unfinished]
+          x-codes: [assignee_changed, at_capacity, conversation_closed, decided_by_person, decision_changed, not_pending, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -13429,6 +13440,7 @@ paths:
             * `conversation_closed`: Conversation is closed.
             * `decided_by_person`: Decided by a person.
             * `decision_changed`: Decision has changed.
+            * `not_pending`: Conversation is not pending.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -13437,7 +13449,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [assignee_changed, conversation_closed, decided_by_person, decision_changed, upgrade_unfinished]
+          x-codes: [assignee_changed, conversation_closed, decided_by_person, decision_changed, not_pending, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -13485,7 +13497,7 @@ paths:
       operationId: claimConversation
       tags: [conversations]
       summary: Claim a conversation
-      description: Assigns an unassigned conversation. If several agents claim it at once, exactly one succeeds, and the others get an error that names the assignee. `agent` defaults to the agent in the `Rondo-Actor` header.
+      description: Assigns an unassigned conversation, or takes a pending one over from its bot. If several agents claim it at once, exactly one succeeds, and the others get an error that names the assignee. `agent` defaults to the agent in the `Rondo-Actor` header.
       x-permission: conversations.claim
       parameters:
         - name: id
@@ -13627,6 +13639,7 @@ paths:
             * `conversation_closed`: Conversation is closed.
             * `conversation_pending`: Conversation is pending.
             * `decision_changed`: Decision has changed.
+            * `not_pending`: Conversation is not pending.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -13635,7 +13648,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [already_assigned, at_capacity, conversation_closed, conversation_pending, decision_changed, upgrade_unfinished]
+          x-codes: [already_assigned, at_capacity, conversation_closed, conversation_pending, decision_changed, not_pending, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -13688,7 +13701,7 @@ paths:
       operationId: closeConversation
       tags: [conversations]
       summary: Close a conversation
-      description: The assignee is kept in case the conversation is reopened.
+      description: The assignee is kept in case the conversation is reopened. A bot cannot close, snooze or move a conversation that has passed from it to people, and gets `not_pending`.
       x-permission: conversations.close
       parameters:
         - name: id
@@ -13789,6 +13802,7 @@ paths:
             Conflict.
 
             * `already_closed`: Already closed.
+            * `not_pending`: Conversation is not pending.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -13797,7 +13811,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [already_closed, upgrade_unfinished]
+          x-codes: [already_closed, not_pending, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -14371,7 +14385,7 @@ paths:
       operationId: handOffConversation
       tags: [conversations]
       summary: Hand off a conversation from a bot
-      description: Sent by or for the bot that holds a pending conversation. The conversation is routed as a new one would be without the bot, and uses a turn now.
+      description: Sent by or for the bot that holds a pending conversation. The conversation is routed as a new one would be without the bot, and uses a turn now. After a transfer, which has already handed it off, the request succeeds and changes nothing.
       x-permission: conversations.assign
       parameters:
         - name: id
@@ -14691,6 +14705,7 @@ paths:
           description: |-
             Conflict.
 
+            * `not_pending`: Conversation is not pending.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -14699,7 +14714,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [upgrade_unfinished]
+          x-codes: [not_pending, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -16100,6 +16115,7 @@ paths:
             * `decided_by_person`: Decided by a person.
             * `decision_changed`: Decision has changed.
             * `no_rotation`: No rotation configured.
+            * `not_pending`: Conversation is not pending.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -16108,7 +16124,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [already_waiting, assignee_changed, conversation_closed, conversation_pending, decided_by_person, decision_changed, no_rotation, upgrade_unfinished]
+          x-codes: [already_waiting, assignee_changed, conversation_closed, conversation_pending, decided_by_person, decision_changed, no_rotation, not_pending, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -16301,6 +16317,7 @@ paths:
             * `conversation_closed`: Conversation is closed.
             * `conversation_pending`: Conversation is pending.
             * `not_for_leads`: Not supported for leads.
+            * `not_pending`: Conversation is not pending.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
             Rondo-Index:
@@ -16309,7 +16326,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [conversation_closed, conversation_pending, not_for_leads, upgrade_unfinished]
+          x-codes: [conversation_closed, conversation_pending, not_for_leads, not_pending, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -17206,7 +17223,7 @@ paths:
       operationId: transferConversation
       tags: [conversations]
       summary: Transfer a conversation to a team
-      description: The assignee keeps the conversation if they are a member of that team, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation assigns or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. To override a person's decision, automation (a system, connector or bot) must send `if_decision`, a non-null `if_assignee`, or `If-Match`. Otherwise the request fails with `decided_by_person`.
+      description: The assignee keeps the conversation if they are a member of that team, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation assigns or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. A pending conversation is handed off to the team, with the event `conversation.handed_off`. To override a person's decision, automation (a system, connector or bot) must send `if_decision`, a non-null `if_assignee`, or `If-Match`. Otherwise the request fails with `decided_by_person`.
       x-permission: conversations.assign
       parameters:
         - name: id
@@ -17349,6 +17366,7 @@ paths:
             * `conversation_closed`: Conversation is closed.
             * `decided_by_person`: Decided by a person.
             * `decision_changed`: Decision has changed.
+            * `not_pending`: Conversation is not pending.
             * `team_changed`: Team has changed.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
@@ -17358,7 +17376,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [assignee_changed, conversation_closed, decided_by_person, decision_changed, team_changed, upgrade_unfinished]
+          x-codes: [assignee_changed, conversation_closed, decided_by_person, decision_changed, not_pending, team_changed, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -17562,6 +17580,7 @@ paths:
             * `conversation_closed`: Conversation is closed.
             * `decided_by_person`: Decided by a person.
             * `decision_changed`: Decision has changed.
+            * `not_pending`: Conversation is not pending.
             * `team_changed`: Team has changed.
             * `upgrade_unfinished`: Upgrade not finished.
           headers:
@@ -17571,7 +17590,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [assignee_changed, conversation_closed, decided_by_person, decision_changed, team_changed, upgrade_unfinished]
+          x-codes: [assignee_changed, conversation_closed, decided_by_person, decision_changed, not_pending, team_changed, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -20431,6 +20450,7 @@ paths:
                         set_owner: never
                         reassign: anyone
                         bot: null
+                        hand_off_unanswered: true
                         hours: null
                         outside_hours: assign
                         answering_takes: true
@@ -30762,6 +30782,20 @@ paths:
             type: string
             enum:
               - hours
+        - name: tag
+          in: query
+          description: Only conversations that now have one of these tags (comma-separated).
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 200
+        - name: language
+          in: query
+          description: 'Only conversations in one of these languages (comma-separated): the one that the conversation requires, or else its contact''s. `de` includes `de-CH` and `German`.'
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 200
         - name: from
           in: query
           description: Start of the period, as a timestamp, a date (from its beginning) or an age (`30s`, `5m`, `2h`, `7d`). Defaults to the oldest retained event.
@@ -43876,6 +43910,25 @@ components:
         etag:
           type: string
           description: The `ETag` header, for the `if_match` of the next write. Unlike the revision in `body`, it covers no later write.
+    BotFigures:
+      type: object
+      description: What bots have achieved. `resolved` and `closed_unanswered` add up to `closed_before_handoff`.
+      required: [resolved, closed_unanswered, handed_off, wait_after_handoff]
+      properties:
+        resolved:
+          type: integer
+          format: int64
+          description: The number closed without a person, after the bot had answered or where its messages are not reported.
+        closed_unanswered:
+          type: integer
+          format: int64
+          description: The number closed without a person, and without any answer from the bot.
+        handed_off:
+          type: integer
+          format: int64
+          description: The number that passed to people, including those that a person took over.
+        wait_after_handoff:
+          $ref: '#/components/schemas/TookFigure'
     BranchStep:
       type: object
       description: Runs one of two lists of steps, depending on a condition. At least one list must have a step.
@@ -44230,7 +44283,7 @@ components:
           description: The id of its `checkpoint.signed` event, which an export must reach.
     ClaimConversation:
       type: object
-      description: Lets an agent take an unassigned conversation. If two agents claim it at the same time, exactly one succeeds.
+      description: Lets an agent take an unassigned conversation, or a pending one from its bot. If two agents claim it at the same time, exactly one succeeds. Where only supervisors reassign, only they can claim from a bot.
       additionalProperties: false
       properties:
         conversation:
@@ -45488,6 +45541,11 @@ components:
           description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
+        bot:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/BotFigures'
+          description: What became of the requests that were with a bot or pending. Omitted if none has been closed or handed off.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -45666,7 +45724,7 @@ components:
           type: array
           items:
             type: string
-            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog, owner_cannot_serve]
+            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog, owner_cannot_serve, bot_at_capacity, bot_silent]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -46375,6 +46433,9 @@ components:
           additionalProperties:
             type: string
           description: The conversation's custom attributes. Omitted without `include_details`, or if there are none.
+        bot_note:
+          type: string
+          description: The newest note of a bot, such as its summary for the assignee. Omitted without `include_details`, or if there is none.
     EventConfiguration:
       type: object
       description: The part of a resource's configuration that routing depends on. It has no names or other personal data; the revision numbered `seq` has the rest.
@@ -47223,7 +47284,7 @@ components:
           description: The ids of the group's agents.
     HandOffConversation:
       type: object
-      description: Hands a pending conversation, which is with a bot or unassigned, to the inbox's normal routing. A turn is used only at this point.
+      description: Hands a pending conversation, which is with a bot or unassigned, to the inbox's normal routing. A turn is used only at this point. After a transfer has handed the conversation off, the request succeeds and changes nothing.
       additionalProperties: false
       properties:
         conversation:
@@ -47525,6 +47586,11 @@ components:
           description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
+        bot:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/BotFigures'
+          description: What became of the requests that were with a bot or pending. Omitted if none has been closed or handed off.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -48065,7 +48131,7 @@ components:
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.
-      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms, allow_unassigned_forms, form_owners, unclaimed_waits, excluded_waits, unanswered_waits, close_inactive_days]
+      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hand_off_unanswered, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds, forms, allow_unassigned_forms, form_owners, unclaimed_waits, excluded_waits, unanswered_waits, close_inactive_days]
       properties:
         mode:
           type: string
@@ -48105,11 +48171,14 @@ components:
         reassign:
           type: string
           x-extensible-enum: [anyone, supervisors]
-          description: 'Who can reassign an assigned conversation and choose its assignee: `anyone` or `supervisors`. Agents can always claim unassigned conversations and requeue their own. A bot''s conversation moves only by a supervisor or a handoff.'
+          description: 'Who can reassign an assigned conversation and choose its assignee: `anyone` or `supervisors`. Agents can always claim unassigned conversations and requeue their own. With `supervisors`, they cannot take over from a bot.'
         bot:
           type: string
           nullable: true
           description: The bot that gets every new conversation until it hands it off.
+        hand_off_unanswered:
+          type: boolean
+          description: Whether a conversation is handed off when the alert for a customer whom the bot has not answered is due.
         hours:
           type: string
           nullable: true
@@ -48221,7 +48290,7 @@ components:
           enum: [anyone, supervisors, null]
           nullable: true
           x-omitempty: true
-          description: 'Who may take a conversation from its assignee and choose the new one: `anyone` (the default) or only `supervisors`. Other agents can still claim unassigned conversations and requeue their own. A bot''s conversations are moved by a supervisor or handed off.'
+          description: 'Who may take a conversation from its assignee and choose the new one: `anyone` (the default) or only `supervisors`. Other agents can still claim unassigned conversations and requeue their own, but cannot take over from a bot.'
         hours:
           type: string
           maxLength: 64
@@ -48241,12 +48310,17 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: The id of an agent of kind `bot`. The bot receives every new conversation first, as pending and without a turn, until it is handed off. If the bot's presence has ever been set, it is skipped while it is not available.
+          description: The id of an agent of kind `bot`. The bot receives every new conversation first, as pending and without a turn, until it is handed off. If the bot's presence has ever been set, it is skipped while it is not available. It is also skipped while it has as many conversations as its `limits.open`.
+        hand_off_unanswered:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether a conversation is handed off when the alert for a customer whom the bot has not answered is due. The default is true. It applies once the bot has reported a message, and not to a help desk's tickets. `PUT` keeps the stored value if you omit this field.
         answering_takes:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether replying to an unassigned conversation assigns it to the agent who replied, without a turn. The default is true. It does not apply to bots, to supervisors who are not members, or to agents without access.
+          description: Whether replying to an unassigned conversation assigns it to the agent who replied, without a turn. The default is true. It does not apply to bots, to supervisors who are not members, or to agents without access. If false, a reply to a pending conversation hands it off.
         reply_goes_to:
           type: string
           enum: [inbox, writer, null]
@@ -48565,6 +48639,11 @@ components:
           description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
+        bot:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/BotFigures'
+          description: What became of the requests that were with a bot or pending. Omitted if none has been closed or handed off.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -50474,7 +50553,7 @@ components:
           type: array
           items:
             type: string
-            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog, owner_cannot_serve]
+            x-extensible-enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened, from_backlog, owner_cannot_serve, bot_at_capacity, bot_silent]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -57336,6 +57415,9 @@ components:
         truncated:
           type: boolean
           description: Whether older entries were omitted or are no longer retained.
+        bot_note:
+          type: string
+          description: The newest note that a bot has left since the conversation was last closed. Omitted if there is none.
     StoryMoment:
       type: object
       description: One entry in a timeline.
@@ -58133,6 +58215,11 @@ components:
           description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
+        bot:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/BotFigures'
+          description: What became of the requests that were with a bot or pending. Omitted if none has been closed or handed off.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -58564,7 +58651,7 @@ components:
           description: Whether the caller has lost access to inboxes or teams while the stream was open. Reload all data.
     TransferConversation:
       type: object
-      description: Transfers a conversation to a team. An assignee who is a member of that team and has capacity there keeps it, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation assigns it, using a turn, or it waits to be claimed if the team has no automatic assignment. Later requeues return it to this team.
+      description: Transfers a conversation to a team. An assignee who is a member of that team and has capacity there keeps it, unless `reassign` is set or they do not meet a new `requires`. Otherwise the team's rotation assigns it, using a turn, or it waits to be claimed if the team has no automatic assignment. Later requeues return it to this team. A pending conversation is handed off to the team.
       additionalProperties: false
       required: [team]
       properties:
@@ -58609,7 +58696,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Take the conversation from its assignee even if they are a member of the team, or if it is already in that team. The rotation returns it to them only if no other member is eligible. A bot keeps a pending conversation.
+          description: Take the conversation from its assignee even if they are a member of the team, or if it is already in that team. The rotation returns it to them only if no other member is eligible.
         requires:
           type: object
           allOf:
@@ -59276,6 +59363,11 @@ components:
           description: The number that no person has had, and that were closed while with a bot or awaiting a handoff.
         abandoned:
           $ref: '#/components/schemas/TookFigure'
+        bot:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/BotFigures'
+          description: What became of the requests that were with a bot or pending. Omitted if none has been closed or handed off.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:

@@ -58,7 +58,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 	}
 	for figure := range strings.FieldsSeq("leads returning waiting unassigned unanswered silent pending waited/count first_reply/count " +
 		"speed_to_lead/count speed_to_lead/ongoing next_reply/count next_reply/ongoing resolution/count service_level/met service_level/breached " +
-		"abandoned/count service_level/abandoned closed_before_handoff " +
+		"abandoned/count service_level/abandoned closed_before_handoff bot/handed_off bot/wait_after_handoff/count " +
 		"turns/weighted turns/weighted_by_rule turns/even turns/refunded lost_away lost_at_capacity lost_declined") {
 		if !exercised["all /"+figure] {
 			t.Errorf("no seed produced %s", figure)
@@ -239,7 +239,9 @@ func figuresOfCSV(table [][]string, period string) map[string]float64 {
 			if err != nil || row[slices.Index(table[0], "period")] != period || column == "next_reply_ongoing" || row[0] == "agent" && column == "unanswered" {
 				continue
 			}
-			for _, span := range []string{"waited", "first_reply", "next_reply", "resolution", "service_level", "speed_to_lead", "abandoned"} {
+			column = strings.Replace(column, "bot_", "bot/", 1)
+			for span := range strings.FieldsSeq("waited first_reply next_reply resolution service_level speed_to_lead abandoned " +
+				"bot/wait_after_handoff") {
 				if rest, ok := strings.CutPrefix(column, span); ok {
 					column = span + "/" + strings.TrimPrefix(rest+map[bool]string{true: "count"}[rest == ""], "_")
 				}

@@ -213,6 +213,7 @@ func (r *reportRecount) request(steps []recordWithStateAfter) {
 			r.count(groups, figure)
 		}
 	}
+	r.botOutcome(steps, groups, excluded)
 	if excluded {
 		return
 	}
@@ -314,6 +315,26 @@ func (r *reportRecount) wasClosed(rec store.Record) bool {
 	return false
 }
 
+func wasHandedOff(steps []recordWithStateAfter) bool {
+	first := slices.IndexFunc(steps, func(at recordWithStateAfter) bool { return at.pending })
+	return first >= 0 && slices.ContainsFunc(steps[first:], func(at recordWithStateAfter) bool { return !at.pending })
+}
+
+func (r *reportRecount) botOutcome(steps []recordWithStateAfter, groups []string, excluded bool) {
+	isAnswered := slices.ContainsFunc(steps, func(at recordWithStateAfter) bool {
+		_, byPerson := r.replier(at)
+		return at.Event == store.MessageSent && !at.Automatic && at.pending && !byPerson
+	})
+	switch last := steps[len(steps)-1]; {
+	case excluded && last.closed && isAnswered:
+		r.count(groups, "bot/resolved")
+	case excluded && last.closed:
+		r.count(groups, "bot/closed_unanswered")
+	case wasHandedOff(steps) && !(excluded && last.pending):
+		r.count(groups, "bot/handed_off")
+	}
+}
+
 func (r *reportRecount) firstReply(steps []recordWithStateAfter, replyIndex int, groups []string) {
 	arrivedMs, last := steps[0].TimeMs, steps[len(steps)-1]
 	owner, figures := last.person, []string{"first_reply"}
@@ -331,12 +352,18 @@ func (r *reportRecount) firstReply(steps []recordWithStateAfter, replyIndex int,
 		for _, figure := range figures {
 			r.reply(groups, figure, arrivedMs, start, at, by, at.TimeMs)
 		}
+		if wasHandedOff(steps) {
+			r.wait(groups, "bot/wait_after_handoff", start, at.TimeMs)
+		}
 	case last.closed:
 		r.count(groups, "silent")
 	default:
 		r.count(groups, "unanswered")
 		for _, figure := range figures {
 			r.reply(groups, figure, arrivedMs, waitRestartMs(steps), last, last.person, 0)
+		}
+		if wasHandedOff(steps) {
+			r.wait(groups, "bot/wait_after_handoff", waitRestartMs(steps), 0)
 		}
 	}
 	r.count(r.agent(arrivedMs, owner), "came")

@@ -375,6 +375,15 @@ const (
 	HandoffsAvoidBot      Feature = 14 // After a handoff, the rotation prefers anyone else to the bot.
 )
 
+// Level 17: bots.
+const (
+	PeopleTakeOver    Feature = 17 // A person's claim or reply takes a pending conversation from its bot.
+	TransfersHandOff  Feature = 17 // A request that transfers a pending conversation also hands it off.
+	BotsLetGo         Feature = 17 // A bot cannot close or move a conversation that has passed from it to people.
+	SilentBotsHandOff Feature = 17 // A bot's first message is noted, after which its unanswered customers go to people.
+	FullBotsBypassed  Feature = 17 // An inbox's bot gets no new conversation at its own limit.
+)
+
 // Level 15: qualifying a contact.
 const (
 	QualifyingSparesTeams  Feature = 15 // A conversation of another team stays there, and the contact gets a lead instead.

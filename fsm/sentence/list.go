@@ -540,4 +540,5 @@ var sentences = []CatalogEntry{
 	527: {Text: "in the scope of token %q"},
 	528: {Text: "internal error: the node sent an invalid form"},
 	529: {Text: "the filter of webhook %q"},
+	530: {Text: "conversation %q has passed from bot %q to people, so the bot cannot close or move it; leave it to them"},
 }

@@ -66,6 +66,8 @@ type Agent struct {
 	BreachNotices  []BreachNotice `cbor:"281,keyasint,omitempty" since:"16"` // as a supervisor; copy on write
 
 	NotAdmitted bool `cbor:"340,keyasint,omitempty" since:"17"` // by the issuer; see fsm.RejectSignOn
+
+	FirstMessageMs int64 `cbor:"360,keyasint,omitempty" since:"17"` // when a bot first reported a message to a customer
 }
 
 // IsLockedOut reports whether the agent gets neither conversations nor notifications, whatever their status.

@@ -136,6 +136,9 @@ const (
 	FromBacklog // queued with the other conversations that waited for a schedule to open
 
 	OwnerCannotServe // the contact's owner is not a member of the inbox, or lacks a required language or skill
+
+	BotAtCapacity // the inbox's bot was skipped at its own limit
+	BotSilent     // handed off because the inbox's bot did not answer in time
 	noteCount
 )
 
@@ -152,7 +155,7 @@ var NoteLabels = [noteCount]EnumLabel{
 	BotAbsent:           {"bot_absent", "The bot of {inbox} was skipped: not available."},
 	RuleAssignedNobody:  {"rule_gave_nobody", "The matching rule assigned no one, so normal routing applied."},
 	SkipHadNoEffect:     {"skip_in_vain", "{Assignee} was due to skip this turn, but no one else was eligible."},
-	AssignedByReply:     {"answered", "{Assignee} replied to the customer while the conversation was unassigned."},
+	AssignedByReply:     {"answered", "{Assignee} replied to the customer while no person had the conversation."},
 	AssignedByReopen:    {"reopened_it", "{Assignee} reopened the conversation, and the previous assignee was unavailable."},
 	WriterAbsent:        {"writer_absent", "The agent who sent the first message was skipped: not eligible."},
 	DeputyInstead:       {"deputy_instead", "{Assignee} is the deputy of the intended agent, who was absent."},
@@ -170,6 +173,8 @@ var NoteLabels = [noteCount]EnumLabel{
 	FromBacklog:         {"from_backlog", "The conversation waited for opening hours, so the drain limit of {team} applies."},
 	OwnerCannotServe: {"owner_cannot_serve",
 		"The contact's owner was skipped: not a member of {inbox}, or without a required language or skill."},
+	BotAtCapacity: {"bot_at_capacity", "The bot of {inbox} was skipped: at capacity."},
+	BotSilent:     {"bot_silent", "The bot of {inbox} did not answer in time."},
 }
 
 func (n DecisionNote) String() string { return labelName(NoteLabels[:], int(n)) }

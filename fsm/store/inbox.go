@@ -77,6 +77,7 @@ type InboxRouting struct {
 	CloseInactiveDays uint32 `cbor:"253,keyasint,omitempty" since:"14"` // 0: never
 
 	AllowUnassignedForms bool `cbor:"300,keyasint,omitempty" since:"17"`
+	SilentBotKeeps       bool `cbor:"360,keyasint,omitempty" since:"17"` // hand_off_unanswered is off
 }
 
 // A FormOwnerPolicy determines whether the leads from an inbox's forms have anything to do with owners.

@@ -193,7 +193,7 @@ func (s *State) CurrentRevisionWithSeats(resource ResourceRef, listing []AgentHa
 		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, PlannedPresence{}, 0, 0 // presence has its own history
 		row.LaterPlans, row.Leave = nil, nil
 		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn, row.MissedOffers = 0, 0, 0, 0, 0
-		row.OptedOut = 0
+		row.OptedOut, row.FirstMessageMs = 0, 0
 		if s.Has(feature.LeaveCalendars) {
 			row.Calendar = nil // its URL is a secret
 		}

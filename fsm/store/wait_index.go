@@ -1,6 +1,7 @@
 package store
 
 import (
+	"iter"
 	"math"
 
 	"github.com/rondohq/rondo/fsm/btree"
@@ -8,8 +9,9 @@ import (
 
 // A WaitIndex counts the possible waits, so that no reader visits their conversations.
 type WaitIndex struct {
-	starts  keyCounts // by team, inbox, agent, reason and start
-	classes keyCounts // by agent, reason, team and inbox; see also unseenTicketsKey
+	starts   keyCounts // by team, inbox, agent, reason and start
+	classes  keyCounts // by agent, reason, team and inbox; see also unseenTicketsKey
+	withBots keyCounts // by team, inbox, start and conversation; see WithBots
 }
 
 // keyCounts is a btree.Map. It is an interface for the same reason as Index.
@@ -23,15 +25,17 @@ type keyCounts interface {
 
 func newWaitIndex() WaitIndex {
 	return WaitIndex{
-		starts:  new(btree.NewMap[NumberKey, uint64](numbersOrder, nil)),
-		classes: new(btree.NewMap[NumberKey, uint64](numbersOrder, nil)),
+		starts:   new(btree.NewMap[NumberKey, uint64](numbersOrder, nil)),
+		classes:  new(btree.NewMap[NumberKey, uint64](numbersOrder, nil)),
+		withBots: new(btree.NewMap[NumberKey, uint64](numbersOrder, nil)),
 	}
 }
 
 func (x *WaitIndex) clone() WaitIndex {
 	starts, _ := x.starts.(*btree.Map[NumberKey, uint64])
 	classes, _ := x.classes.(*btree.Map[NumberKey, uint64])
-	return WaitIndex{starts: new(starts.Copy()), classes: new(classes.Copy())}
+	withBots, _ := x.withBots.(*btree.Map[NumberKey, uint64])
+	return WaitIndex{starts: new(starts.Copy()), classes: new(classes.Copy()), withBots: new(withBots.Copy())}
 }
 
 func (at TeamInbox) pack() uint64 { return packPair(uint32(at.Team), uint32(at.Inbox)) }
@@ -56,6 +60,11 @@ func (c WaitClass) startKey(sinceMs int64) NumberKey {
 	return NumberKey{a: c.pack(), b: packPair(uint32(c.Agent), uint32(c.Reason)), c: packMs(sinceMs)}
 }
 
+// botKey leaves out the part of the wait that passed before the bot had c.
+func (w Wait) botKey(c *Conversation) NumberKey {
+	return NumberKey{a: w.pack(), b: packMs(max(w.SinceMs, c.Assignment.SinceMs)), c: uint64(c.Handle)}
+}
+
 func unpackWaitClass(teamAndInbox, agentAndReason uint64) WaitClass {
 	return WaitClass{
 		TeamInbox: TeamInbox{highHalf[TeamHandle](teamAndInbox), lowHalf[InboxHandle](teamAndInbox)},
@@ -72,6 +81,12 @@ func (x *WaitIndex) reindex(lists *ListIndexes, old, row *Conversation) {
 	}
 	if has && row.HasUnseenTicketReplies() {
 		incrementCount(x.classes, after.unseenTicketsKey())
+	}
+	if had && before.Reason == WaitBot && old.IsPendingWithAssignee() {
+		decrementCount(x.withBots, before.botKey(old))
+	}
+	if has && after.Reason == WaitBot && row.IsPendingWithAssignee() {
+		incrementCount(x.withBots, after.botKey(row))
 	}
 	if had && has && before == after {
 		return
@@ -143,4 +158,13 @@ func (x *WaitIndex) OldestOfAgent(agent AgentHandle) (waits []Wait) {
 		key, _, found = x.classes.Next(NumberKey{a: key.a, b: key.b, c: math.MaxUint64})
 	}
 	return waits
+}
+
+// WithBots yields the pending conversations in which a bot has owed an answer since fromMs or later, with that time, oldest first.
+func (x *WaitIndex) WithBots(at TeamInbox, fromMs int64) iter.Seq2[ConversationHandle, int64] {
+	return func(yield func(ConversationHandle, int64) bool) {
+		x.withBots.Ascend(NumberKey{a: at.pack(), b: packMs(fromMs)}, true, func(key NumberKey, _ uint64) bool {
+			return key.a == at.pack() && yield(ConversationHandle(key.c), unpackMs(key.b))
+		})
+	}
 }

@@ -70,6 +70,7 @@ type AssignmentChange struct {
 	AssigneeEmail  string `json:"assignee_email"`
 	ContactName    string `json:"contact_name"`
 	ContactAddress string `json:"contact_address"`
+	BotNote        string `json:"bot_note"` // the newest note of a bot, such as its summary
 
 	ContactOwner
 }

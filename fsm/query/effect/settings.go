@@ -132,6 +132,7 @@ var InboxSettings = []Setting{
 	{Path: "assignment.close_inactive_days"},
 	{Path: "assignment.reassign"},
 	{Path: "assignment.bot"},
+	{Path: "assignment.hand_off_unanswered"},
 	{Path: "assignment.answering_takes"},
 	{Path: "assignment.reply_goes_to"},
 	{Path: "assignment.reopen_within_seconds"},

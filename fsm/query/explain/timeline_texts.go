@@ -80,6 +80,8 @@ var briefNotes = map[store.DecisionNote]string{
 	store.WentFirstReturned:   "Went first on returning.",
 	store.OverCapacity:        "Assignee over capacity.",
 	store.BotAbsent:           "Bot not available.",
+	store.BotAtCapacity:       "Bot at capacity.",
+	store.BotSilent:           "The bot did not answer in time.",
 	store.RuleAssignedNobody:  "The rule assigned no one.",
 	store.SkipHadNoEffect:     "Planned skip ignored: no other agent available.",
 	store.AssignedByReply:     "Assigned on replying.",

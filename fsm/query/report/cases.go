@@ -92,6 +92,8 @@ type supportCase struct {
 	returning bool // the case began when the customer wrote after a close
 
 	closedInactive bool // its latest close was for inactivity
+	botAnswered    bool // a bot has written while it was pending, or a help desk's bot has had it, whose messages are not seen
+	handedOff      bool // it has left pending for people
 }
 
 // rareFacts holds what few cases have, so that the others need no memory for it.
@@ -348,6 +350,7 @@ func (l *supportCaseLog) addReply(c *supportCase, rec *store.Record, staff agent
 	by, known := staff.named[rec.Actor]
 	switch {
 	case staff.bots[by], !known && c.pending:
+		c.botAnswered = c.botAnswered || c.pending
 		return
 	case !known:
 		by = c.assignee
@@ -368,7 +371,11 @@ func (c *supportCase) applyDecision(rec *store.Record, staff agentDirectory) {
 	d, was := rec.Decision, c.pending
 	withBot := staff.bots[d.Assignee]
 	c.pending = d.Kind == store.DecidedBot || d.Cause == store.CausePending || withBot && (was || rec.Routing.Status == store.StatusPending)
+	if d.Cause == store.CausePending && strings.HasPrefix(rec.Actor, "connector:") {
+		c.botAnswered = true
+	}
 	if was && !c.pending {
+		c.handedOff = true
 		if c.assigneeMs = rec.TimeMs; !c.waited.hasEnded() {
 			c.resolved.fromMs = rec.TimeMs
 		}

@@ -51,11 +51,12 @@ const (
 	resolved
 	toLead
 	abandoned
+	afterHandoff
 	spanCount
 )
 
 func (f *Figures) span(which int) *DurationStats {
-	return [spanCount]*DurationStats{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead, &f.Abandoned}[which]
+	return [spanCount]*DurationStats{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead, &f.Abandoned, &f.Bot.Replied}[which]
 }
 
 func newWaitAggregator(s *store.State, q WaitQuery) *waitAggregator {
@@ -215,13 +216,29 @@ func (m *waitAggregator) addCase(s *store.State, c *supportCase) {
 		return
 	}
 	at, setAside := m.groupSetOf(from, c.arrivedMs), c.isUnassignedAndNotWaiting(waiting != nil)
-	if m.eachGroup(at, func(f *Figures) { f.countCase(c, setAside) }); setAside {
+	m.eachGroup(at, func(f *Figures) { f.countCase(c, setAside) })
+	m.addBotOutcome(s, at, c, setAside)
+	if setAside {
 		return
 	}
 	if waits && !hasChangedTeam {
 		m.addSample(waited, at, c.inbox, wait)
 	}
 	m.addReplyAndClose(at, c)
+}
+
+// addBotOutcome counts a handoff unless it went back to the bot before any person had the case. Where messages are not
+// reported, a missing answer says nothing, so the bot is credited.
+func (m *waitAggregator) addBotOutcome(s *store.State, at uint32, c *supportCase, setAside bool) {
+	isClosedByBot := setAside && c.isClosed()
+	switch {
+	case isClosedByBot && (c.botAnswered || !s.SeesRepliesIn(s.Inboxes.Find(c.inbox))):
+		m.eachGroup(at, func(f *Figures) { f.Bot.Resolved++ })
+	case isClosedByBot:
+		m.eachGroup(at, func(f *Figures) { f.Bot.Unanswered++ })
+	case c.handedOff && !(setAside && c.pending):
+		m.eachGroup(at, func(f *Figures) { f.Bot.HandedOff++ })
+	}
 }
 
 // addReplyAndClose adds the first reply and the close of a case that needed a person.
@@ -235,6 +252,9 @@ func (m *waitAggregator) addReplyAndClose(at uint32, c *supportCase) {
 		m.countForGroupsAndAgent(at, c.assignee, func(f *Figures) { f.NotMeasured++ })
 	case c.replied.hasEnded() || !c.isClosed():
 		m.addReplySample(replied, at, c, c.replied)
+		if c.handedOff {
+			m.addSample(afterHandoff, at, c.inbox, c.replied.interval)
+		}
 		if c.isLead() {
 			m.addReplySample(toLead, at, c, c.replied)
 		}

@@ -41,6 +41,17 @@ type Figures struct {
 	Level        ServiceLevelStats
 
 	ClosedBeforeHandoff int // closed while pending, and never assigned to a person
+	Bot                 BotFigures
+}
+
+// BotFigures says how the cases that were pending have left that status.
+//
+// Invariant: Resolved + Unanswered = Figures.ClosedBeforeHandoff.
+type BotFigures struct {
+	Resolved   int           // closed after the bot had answered
+	Unanswered int           // closed without an answer
+	HandedOff  int           // passed to people, in any way
+	Replied    DurationStats // Figures.Replied, for those of HandedOff
 }
 
 // WaitReport is the waiting-time report of a period.
@@ -103,6 +114,17 @@ type WaitQuery struct {
 	Clock    store.ScheduleHandle // which time counts; see store.ClockOfInbox
 	WithinMs int64
 	PerAgent bool
+
+	// Includes selects cases by the present row of their conversation, which must still exist. nil selects all.
+	Includes func(*store.Conversation) bool
+}
+
+func (q *WaitQuery) includes(s *store.State, c *supportCase) bool {
+	if q.Includes == nil {
+		return true
+	}
+	row := s.Conversations.Find(c.handle)
+	return row != nil && q.Includes(row)
 }
 
 // WaitReport computes the waiting-time report.
@@ -117,16 +139,22 @@ func (l *EventLedger) WaitReport(s *store.State, q WaitQuery) WaitReport {
 	}
 	list := sliceInPeriod(l.cases.list, q.Period)
 	for i := range list {
-		m.addCase(s, &list[i])
+		if q.includes(s, &list[i]) {
+			m.addCase(s, &list[i])
+		}
 	}
 	for _, wait := range sliceInPeriod(l.cases.laterWaits, q.Period) {
 		// A node that has just started does not know the cases from before keptMs.
-		if c := l.cases.caseByNumber(wait.number); c != nil && c.arrivedMs >= keptMs && !wait.abandoned && q.Counts(wait.inbox, wait.team) {
+		c := l.cases.caseByNumber(wait.number)
+		isKnown := c != nil && c.arrivedMs >= keptMs
+		if isKnown && !wait.abandoned && q.Counts(wait.inbox, wait.team) && q.includes(s, c) {
 			m.addLaterReply(c, wait)
 		}
 	}
 	for o, c := range l.cases.outcomesOf(q.Period, m.targets) {
-		m.addOutcome(o, c)
+		if q.includes(s, c) {
+			m.addOutcome(o, c)
+		}
 	}
 	l.mu.RUnlock()
 	return m.buildReport()

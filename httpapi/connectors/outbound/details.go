@@ -60,6 +60,7 @@ func (w translation) readDetails(view *store.State, n notification) (details cus
 	preview := view.PreviewOf(&conversation)
 	details.addIfNew(w.subject, preview.Subject)
 	details.addIfNew(w.message, cmp.Or(preview.Latest, preview.First))
+	details.addIfNew(w.botNote, view.BotNoteOf(conversation))
 	return details
 }
 

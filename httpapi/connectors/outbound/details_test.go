@@ -68,6 +68,21 @@ func TestDetailsAreQuotedText(t *testing.T) {
 	}
 }
 
+func TestBotNoteIsADetail(t *testing.T) {
+	t.Parallel()
+	for setting, want := range map[string]bool{DetailsOn: true, DetailsOff: false} {
+		f, server := newDetailsFixture(t, setting)
+		f.mustApply(fsm.PutContact{ID: "lou", Name: "Lou"})
+		f.mustApply(fsm.OpenConversation{ID: "chat", Inbox: "web", Contact: "lou", Status: "pending"})
+		f.mustApply(fsm.NoteConversation{Conversation: "chat", Note: "n", Text: "Charged twice"})
+		f.mustApply(fsm.HandOffConversation{Conversation: "chat"})
+		f.runAfter(0)
+		if _, body := server.takeOnlyMessage(t); strings.Contains(body, "> Bot's note: Charged twice") != want {
+			t.Errorf("%s: got %q, want the note: %t", setting, body, want)
+		}
+	}
+}
+
 func TestReplyAddressIsOnePlainAddress(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{

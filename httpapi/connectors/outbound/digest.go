@@ -56,7 +56,7 @@ type translation struct {
 	arrived, timeLayout string    // with a weekday and a time
 	weekdays            [7]string // from Sunday on
 
-	email, phone, company, subject, message string // labels of details
+	email, phone, company, subject, message, botNote string // labels of details
 }
 
 var translations = map[string]translation{
@@ -77,7 +77,7 @@ var translations = map[string]translation{
 		test: "Test message: Rondo can send you notifications here", open: "Open in Rondo", unnamed: "Conversation",
 		summary: "%s is on time off, and may not have answered",
 		arrived: "received %s, %s", timeLayout: "2 Jan, 15:04 MST", weekdays: [...]string{"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"},
-		email: "Email", phone: "Phone", company: "Company", subject: "Subject", message: "Message",
+		email: "Email", phone: "Phone", company: "Company", subject: "Subject", message: "Message", botNote: "Bot's note",
 	},
 	"de": {
 		kinds: map[string]string{
@@ -97,7 +97,7 @@ var translations = map[string]translation{
 		test: "Testnachricht: Rondo kann Sie hier benachrichtigen", open: "In Rondo öffnen", unnamed: "Konversation",
 		summary: "%s ist abwesend und hat womöglich nicht geantwortet",
 		arrived: "eingegangen am %s, %s", timeLayout: "2.1., 15:04 MST", weekdays: [...]string{"So.", "Mo.", "Di.", "Mi.", "Do.", "Fr.", "Sa."},
-		email: "E-Mail", phone: "Telefon", company: "Firma", subject: "Betreff", message: "Nachricht",
+		email: "E-Mail", phone: "Telefon", company: "Firma", subject: "Betreff", message: "Nachricht", botNote: "Notiz des Bots",
 	},
 }
 

@@ -28,8 +28,9 @@ var conversationRoutes = []rest.Route{
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/close", Permission: "conversations.close", Action: rest.CommandAction[fsm.CloseConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "closeConversation", Summary: "Close a conversation",
-		Description: "The assignee is kept in case the conversation is reopened.",
-		Rejections:  []store.RejectionReason{store.AlreadyClosed},
+		Description: "The assignee is kept in case the conversation is reopened. " +
+			"A bot cannot close, snooze or move a conversation that has passed from it to people, and gets `not_pending`.",
+		Rejections:  []store.RejectionReason{store.AlreadyClosed, store.NotPending},
 		ExamplePath: "/v1/conversations/c1/close",
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations/count", Permission: "conversations.read", Query: append(conversationParameters(), searchParameter, "up_to", "group_by"), Action: rest.ReadAction[countView](countConversations), RouteDoc: rest.RouteDoc{
@@ -49,20 +50,30 @@ var conversationRoutes = []rest.Route{
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/claim", Permission: "conversations.claim", Action: rest.CommandAction[fsm.ClaimConversation](renderConversation, defaultClaimingAgent), RouteDoc: rest.RouteDoc{
 		ID: "claimConversation", Summary: "Claim a conversation",
-		Description: "Assigns an unassigned conversation. If several agents claim it at once, exactly one succeeds, and the others " +
+		Description: "Assigns an unassigned conversation, or takes a pending one over from its bot. " +
+			"If several agents claim it at once, exactly one succeeds, and the others " +
 			"get an error that names the assignee. `agent` defaults to the agent in the `Rondo-Actor` header.",
-		Rejections: []store.RejectionReason{store.UnknownReference, store.AtCapacity, store.AlreadyAssigned, store.ConversationClosed, store.NoAccess, store.NotPermitted, store.DecisionChanged, store.ConversationPending},
+		Rejections: []store.RejectionReason{
+			store.UnknownReference, store.AtCapacity, store.AlreadyAssigned, store.ConversationClosed, store.NoAccess,
+			store.NotPermitted, store.DecisionChanged, store.ConversationPending, store.NotPending,
+		},
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/assignee", Permission: "conversations.assign", Action: rest.CommandAction[fsm.AssignConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "assignConversation", Summary: "Assign or reassign a conversation",
 		Description: "Manually assigns the conversation to an agent, replacing the current assignee. No turn is used. " + preconditionText,
-		Rejections:  []store.RejectionReason{store.UnknownReference, store.AtCapacity, store.AssigneeChanged, store.ConversationClosed, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess},
+		Rejections: []store.RejectionReason{
+			store.UnknownReference, store.AtCapacity, store.AssigneeChanged, store.ConversationClosed, store.DecisionChanged,
+			store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.NotPending,
+		},
 		ExamplePath: "/v1/conversations/c1/assignee", ExampleBody: `{"agent":"mallory"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/assignee", Permission: "conversations.assign", Query: []string{"if_assignee", "if_decision"}, Action: rest.CommandAction[fsm.UnassignConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "unassignConversation", Summary: "Unassign a conversation",
 		Description: "The conversation is held: it stays unassigned until it is claimed, assigned or requeued. " + preconditionText,
-		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed},
+		Rejections: []store.RejectionReason{
+			store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess,
+			store.ConversationClosed, store.NotPending,
+		},
 		ExamplePath: "/v1/conversations/c1/assignee",
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/team", Permission: "conversations.assign",
@@ -70,15 +81,21 @@ var conversationRoutes = []rest.Route{
 			ID: "transferConversation", Summary: "Transfer a conversation to a team",
 			Description: "The assignee keeps the conversation if they are a member of that team, unless `reassign` is set " +
 				"or they do not meet a new `requires`. Otherwise the team's rotation assigns " +
-				"or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. " + preconditionText,
-			Rejections: []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted,
-				store.NoAccess, store.ConversationClosed, store.InAnotherTeam, store.UnknownReference},
+				"or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. " +
+				"A pending conversation is handed off to the team, with the event `conversation.handed_off`. " + preconditionText,
+			Rejections: []store.RejectionReason{
+				store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess,
+				store.ConversationClosed, store.InAnotherTeam, store.UnknownReference, store.NotPending,
+			},
 			ExamplePath: "/v1/conversations/c1/team", ExampleBody: `{"team":"sales","reason":"billing"}`,
 		}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/team", Permission: "conversations.assign", Query: []string{"if_team", "if_decision"}, Action: rest.CommandAction[fsm.RemoveFromTeam](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "removeConversationFromTeam", Summary: "Remove a conversation from its team",
 		Description: "An assigned conversation keeps its assignee. A queued one is left for manual assignment until it is requeued, when its inbox routes it again. " + preconditionText,
-		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam},
+		Rejections: []store.RejectionReason{
+			store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess,
+			store.ConversationClosed, store.InAnotherTeam, store.NotPending,
+		},
 		ExamplePath: "/v1/conversations/c1/team",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/requeue", Permission: "conversations.assign",
@@ -86,8 +103,11 @@ var conversationRoutes = []rest.Route{
 			ID: "requeueConversation", Summary: "Requeue a conversation",
 			Description: "Returns the conversation to the rotation of the team it was transferred to, " +
 				"or else routes it by its inbox's settings. " + preconditionText,
-			Rejections: []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted,
-				store.NoAccess, store.ConversationClosed, store.AlreadyWaiting, store.NoRotation, store.ConversationPending, store.UnknownReference},
+			Rejections: []store.RejectionReason{
+				store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess,
+				store.ConversationClosed, store.AlreadyWaiting, store.NoRotation, store.ConversationPending, store.UnknownReference,
+				store.NotPending,
+			},
 			ExamplePath: "/v1/conversations/c1/requeue",
 		}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/worked", Permission: "conversations.close", Action: rest.CommandAction[fsm.WorkLead](renderConversation), RouteDoc: rest.RouteDoc{
@@ -116,14 +136,17 @@ var conversationRoutes = []rest.Route{
 		Action: handOffAction, RouteDoc: rest.RouteDoc{
 			ID: "handOffConversation", Summary: "Hand off a conversation from a bot",
 			Description: "Sent by or for the bot that holds a pending conversation. " +
-				"The conversation is routed as a new one would be without the bot, and uses a turn now.",
+				"The conversation is routed as a new one would be without the bot, and uses a turn now. " +
+				"After a transfer, which has already handed it off, the request succeeds and changes nothing.",
 			Rejections: []store.RejectionReason{store.NotPending, store.ConversationClosed, store.UnknownReference},
 		}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/snooze", Permission: "conversations.close", Action: rest.CommandAction[fsm.SnoozeConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "snoozeConversation", Summary: "Snooze a conversation",
 		Description: "The conversation reopens at `until`, or earlier if the customer writes, unless `wake_on_message` is false. " +
 			"The assignee keeps it unless they are absent at that time. A snoozed conversation does not count as open.",
-		Rejections:  []store.RejectionReason{store.ConversationClosed, store.ConversationPending, store.NotForLeads},
+		Rejections: []store.RejectionReason{
+			store.ConversationClosed, store.ConversationPending, store.NotForLeads, store.NotPending,
+		},
 		ExamplePath: "/v1/conversations/c1/snooze", ExampleBody: `{"until":"2026-11-28T09:00:00Z"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/priority", Permission: "conversations.assign", Action: rest.CommandAction[fsm.PutPriority](renderConversation), RouteDoc: rest.RouteDoc{

@@ -12,7 +12,7 @@ var junkRoutes = []rest.Route{
 			ID: "markJunk", Summary: "Mark a conversation as junk", Tag: "conversations",
 			Description: "Closes the conversation, removes an ownership that it created, and refunds its latest turn if that is possible. " +
 				"Only supervisors and admins can do this. `block` also needs the permission `contacts.write`.",
-			Rejections:  []store.RejectionReason{store.NoAccess, store.NotPermitted, store.UpgradeUnfinished},
+			Rejections:  []store.RejectionReason{store.NoAccess, store.NotPermitted, store.UpgradeUnfinished, store.NotPending},
 			ExamplePath: "/v1/conversations/c1/junk", ExampleBody: `{"block":false}`,
 		}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations/{id}/junk", Permission: "conversations.read",

@@ -25,6 +25,8 @@ type TimelineView struct {
 	Conversation store.ConversationID `json:"conversation"`
 	Moments      []timelineEntryView  `json:"moments"`             // The entries, oldest first.
 	Truncated    bool                 `json:"truncated,omitempty"` // Whether older entries were omitted or are no longer retained.
+	// The newest note that a bot has left since the conversation was last closed. Omitted if there is none.
+	BotNote string `json:"bot_note,omitempty"`
 }
 
 // A timelineEntryView is one entry in a timeline.
@@ -90,6 +92,7 @@ func wantsPlainText(c *rest.Request) (bool, error) {
 
 func viewTimeline(v *store.State, by fsm.Caller, row store.Conversation) TimelineView {
 	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: v.IsHistoryTruncated(row)}
+	timeline.BotNote = v.BotNoteOf(row)
 	for rec := range v.ConversationHistory(row) {
 		if len(timeline.Moments) == maxTimelineEntries {
 			timeline.Truncated = true

@@ -31,6 +31,8 @@ type AssignmentDetails struct {
 
 	// The conversation's custom attributes. Omitted without `include_details`, or if there are none.
 	Attributes map[string]string `json:"attributes,omitempty"`
+	// The newest note of a bot, such as its summary for the assignee. Omitted without `include_details`, or if there is none.
+	BotNote string `json:"bot_note,omitempty"`
 }
 
 // addAssignment adds the change of assignee to the event of a record with a decision.
@@ -52,18 +54,19 @@ func viewAssignmentDetails(v *store.State, rec store.Record, contact store.Conta
 	return details
 }
 
-// findVisibleAttributes returns a conversation's attributes. An erasure hides them at once, however long deleting them takes.
-func (s Subscriber) findVisibleAttributes(v *store.State, handle store.ConversationHandle) []store.Attribute {
+// findReadableConversation returns the zero row unless the subscriber may read the conversation's attributes and notes. An erasure
+// hides them at once, however long deleting them takes.
+func (s Subscriber) findReadableConversation(v *store.State, handle store.ConversationHandle) store.Conversation {
 	row, _ := v.Conversations.Get(handle)
 	if store.IsErased(&v.Contacts, row.Contact) || s.By.CheckPermission("conversations.read") != nil || !s.By.SeesConversation(v, row) {
-		return nil
+		return store.Conversation{}
 	}
-	return row.Attributes
+	return row
 }
 
 func (s Subscriber) viewAttributes(v *store.State, handle store.ConversationHandle) map[string]string {
 	attributes := map[string]string{}
-	for _, attribute := range s.findVisibleAttributes(v, handle) {
+	for _, attribute := range s.findReadableConversation(v, handle).Attributes {
 		attributes[attribute.Name] = attribute.Value
 	}
 	return attributes

@@ -35,6 +35,7 @@ func (s Subscriber) CompleteEvent(e *EventView, v, latest *store.State, rec stor
 		if s.Details {
 			e.Data.Assignment.AssignmentDetails = viewAssignmentDetails(latest, rec, contact, owner)
 			e.Data.Assignment.Attributes = s.viewAttributes(latest, rec.Conversation)
+			e.Data.Assignment.BotNote = latest.BotNoteOf(s.findReadableConversation(latest, rec.Conversation))
 		}
 	}
 	if s.Filter.SelectsAsOwnerChange(&rec) {
@@ -111,7 +112,11 @@ func CollectTemplateValues(v *store.State, rec store.Record, row store.Webhook) 
 	values.Team, _ = v.Teams.Get(rec.Team)
 	values.Inbox, _ = v.Inboxes.Get(rec.Inbox)
 	values.Conversation, _ = v.ConversationIncludingDeleted(rec.Conversation)
-	values.Conversation.Attributes = s.findVisibleAttributes(v, rec.Conversation)
+	readable := s.findReadableConversation(v, rec.Conversation)
+	values.Conversation.Attributes = readable.Attributes
+	if s.Details {
+		values.BotNote = v.BotNoteOf(readable)
+	}
 	assignee := findAssigneeAt(v, rec)
 	values.Assignee, _ = v.Agents.Get(assignee)
 	values.Agent, _ = v.Agents.Get(cmp.Or(rec.Agent, assignee))
@@ -147,7 +152,8 @@ func SeesDelivery(v *store.State, rec store.Record, row store.Webhook, by fsm.Ca
 	webhook := newWebhookSubscriber(row)
 	caller := webhook
 	caller.By = by
-	if row.Format.Details && len(caller.findVisibleAttributes(v, rec.Conversation)) < len(values.Conversation.Attributes) {
+	hasTexts := len(values.Conversation.Attributes) > 0 || values.BotNote != ""
+	if row.Format.Details && hasTexts && caller.findReadableConversation(v, rec.Conversation).Handle == 0 {
 		return false
 	}
 	return !by.HidesTeam(v, rec.Team) && reflect.DeepEqual(webhook.viewSubmissions(v, rec), caller.viewSubmissions(v, rec))

@@ -72,12 +72,14 @@ type inboxAssignmentView struct {
 	// or `first_assignee`.
 	SetOwner string `json:"set_owner"`
 	// Who can reassign an assigned conversation and choose its assignee: `anyone` or
-	// `supervisors`. Agents can always claim unassigned conversations and requeue their own. A
-	// bot's conversation moves only by a supervisor or a handoff.
+	// `supervisors`. Agents can always claim unassigned conversations and requeue their own.
+	// With `supervisors`, they cannot take over from a bot.
 	Reassign string `json:"reassign"`
 
-	Bot   *string `json:"bot"`   // The bot that gets every new conversation until it hands it off.
-	Hours *string `json:"hours"` // The schedule that defines the inbox's office hours; null if it assigns at any time.
+	Bot *string `json:"bot"` // The bot that gets every new conversation until it hands it off.
+	// Whether a conversation is handed off when the alert for a customer whom the bot has not answered is due.
+	HandOffUnanswered bool    `json:"hand_off_unanswered"`
+	Hours             *string `json:"hours"` // The schedule that defines the inbox's office hours; null if it assigns at any time.
 	// What happens to conversations that arrive outside office hours. `assign`: they are
 	// assigned as usual. `team_inbox`: an agent must claim them. `wait`: unless claimed, they
 	// wait and are assigned in arrival order when the schedule opens. A manual inbox never
@@ -140,6 +142,7 @@ func ViewInbox(v *store.State, row store.Inbox) InboxView {
 			Forms: row.Rules.Forms.String(), FormOwners: row.Rules.FormOwners.String(),
 			UnclaimedWaits: waits.Unclaimed.String(), ExcludedWaits: waits.Excluded.String(), UnansweredWaits: waits.Unanswered.String(),
 			CloseInactiveDays: row.Rules.CloseInactiveDays, AllowUnassignedForms: row.Rules.AllowUnassignedForms,
+			HandOffUnanswered: !row.Rules.SilentBotKeeps,
 		},
 		Access: ViewRoster(v, row.People.Access), Members: ViewRoster(v, row.People.Members),
 		Excluded: ViewRoster(v, row.People.Excluded), Previews: row.Previews, ReplyURL: OrNull(row.ReplyURL),

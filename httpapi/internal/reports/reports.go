@@ -31,7 +31,7 @@ func (h *Handlers) reportRoutes() []rest.Route {
 			}},
 		h.ownTurnsRoute(),
 		{Kind: rest.KindRead, Method: "GET", Path: "/v1/reports/waiting", Permission: "reports.read",
-			Query:  append([]string{"hours", "within_seconds", "compare", "only"}, reportQuery...),
+			Query:  append([]string{"hours", "within_seconds", "compare", "only", "tag", "language"}, reportQuery...),
 			Action: rest.ReadAction[waitingReport](h.getWaitingReport).AsReport(), RouteDoc: rest.RouteDoc{
 				ID: "reportWaiting", Summary: "Get the waiting time report",
 				Description: "Returns volume, the time to assignment, first reply, later replies and resolution, and the service level: " +
@@ -70,6 +70,9 @@ var reportParameters = map[string]rest.ParameterDoc{
 	"within_seconds": {Description: "Also counts the waits that took at most this long, as `within`.", Schema: `{"type":"integer","minimum":1,"maximum":2592000}`},
 	"compare":        {Description: "`previous` adds the figures of the period before. It requires `from`.", Schema: rest.EnumSchema([]string{comparePrevious})},
 	"format":         {Description: "`csv` returns a table for spreadsheets, starting with a byte order mark.", Schema: rest.EnumSchema(reportFormats)},
+	"tag":            {Description: "Only conversations that now have one of these tags (comma-separated).", Schema: rest.TextSchema},
+	"language": {Description: "Only conversations in one of these languages (comma-separated): the one that the conversation requires, " +
+		"or else its contact's. `de` includes `de-CH` and `German`.", Schema: rest.TextSchema},
 	"only": {
 		Description: "`hours` leaves `teams`, `inboxes` and `agents` empty, which keeps the response small for a chart. " +
 			"With `max_stale`, callers with the same access then share a result for up to 15 seconds.",

@@ -63,7 +63,18 @@ type WaitingFigures struct {
 	// The waits of customers who left: their conversation was closed unassigned and unanswered, and
 	// not by an agent or a rule.
 	Abandoned durationStats `json:"abandoned"`
+	// What became of the requests that were with a bot or pending. Omitted if none has been closed or handed off.
+	Bot *botFigures `json:"bot,omitempty"`
 	replyFigures
+}
+
+// botFigures are what bots have achieved. `resolved` and `closed_unanswered` add up to `closed_before_handoff`.
+type botFigures struct {
+	// The number closed without a person, after the bot had answered or where its messages are not reported.
+	Resolved         int           `json:"resolved"`
+	ClosedUnanswered int           `json:"closed_unanswered"`  // The number closed without a person, and without any answer from the bot.
+	HandedOff        int           `json:"handed_off"`         // The number that passed to people, including those that a person took over.
+	Wait             durationStats `json:"wait_after_handoff"` // The time from the handoff to a person's first reply.
 }
 
 // replyFigures are the figures that also apply to a single agent.
@@ -191,7 +202,7 @@ const maxChartAge = 15 * time.Second
 func (h *Handlers) shareHourlyWaits(r reportRequest, q report.WaitQuery) report.WaitReport {
 	q.PerAgent = false
 	r.period = q.Period
-	key := r.sharingKey(fmt.Sprintf("hours %d %d", q.Clock, q.WithinMs))
+	key := r.sharingKey(fmt.Sprintf("hours %d %d %q %q", q.Clock, q.WithinMs, r.request.Query["tag"], r.request.Query["language"]))
 	return rest.ShareResult(r.request, key, maxChartAge, func() report.WaitReport {
 		times := h.ledger.WaitReport(r.view, q)
 		times.Teams, times.Inboxes = nil, nil
@@ -208,6 +219,9 @@ func (r reportRequest) parseWaitingQuery(c *rest.Request) (q report.WaitQuery, c
 		return q, false, err
 	}
 	q.WithinMs = int64(within) * 1000
+	if q.Includes, err = parseTagsAndLanguages(c.Query, r.view); err != nil {
+		return q, false, err
+	}
 	var known bool
 	if q.Clock, known = r.view.ClockByName(c.Query["hours"]); !known {
 		return q, false, rest.ValidationProblem(strictjson.QueryError("hours", "unknown_schedule", fmt.Sprintf("there is no schedule %q; use always, inbox or a schedule's id", strictjson.TruncateInput(c.Query["hours"]))))
@@ -257,8 +271,15 @@ func (w waitingRenderer) figures(f report.Figures) WaitingFigures {
 		Waited: w.durationStats(f.Waited), Waiting: f.Waited.Ongoing, Unassigned: f.Unassigned,
 		Unanswered: f.Replied.Ongoing, Silent: f.Silent,
 		Pending: f.Pending, ClosedBeforeHandoff: f.ClosedBeforeHandoff,
-		Abandoned: w.durationStats(f.Abandoned), replyFigures: w.replies(f),
+		Abandoned: w.durationStats(f.Abandoned), Bot: w.botFigures(f.Bot), replyFigures: w.replies(f),
 	}
+}
+
+func (w waitingRenderer) botFigures(f report.BotFigures) *botFigures {
+	if f == (report.BotFigures{}) {
+		return nil
+	}
+	return &botFigures{f.Resolved, f.Unanswered, f.HandedOff, w.durationStats(f.Replied)}
 }
 
 func (w waitingRenderer) replies(f report.Figures) replyFigures {

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,7 +17,8 @@ var waitingColumns = slices.Concat(
 		"waited_within", "first_reply_within", "next_reply_within", "resolution_within", "period"},
 	durationColumns("speed_to_lead"), []string{"speed_to_lead_mean_seconds", "speed_to_lead_within"},
 	durationColumns("abandoned"), []string{"abandoned_mean_seconds", "abandoned_within", "service_level_abandoned", "self_reported"},
-	[]string{"not_measured", "closed_before_handoff"})
+	[]string{"not_measured", "closed_before_handoff", "bot_resolved", "bot_closed_unanswered", "bot_handed_off"},
+	durationColumns("bot_wait_after_handoff"), []string{"bot_wait_after_handoff_mean_seconds", "bot_wait_after_handoff_within"})
 
 var levelColumns = []string{"service_level_met", "service_level_breached", "service_level_percent", "service_level_target_percent"}
 
@@ -37,7 +39,7 @@ func (g waitingGroups) rows(period string, hours []HourWaiting) (rows [][]any) {
 	add := func(by, key string, f WaitingFigures) {
 		rows = append(rows, slices.Concat([]any{by, key}, f.cells(by == "agent"), []any{period}, f.ToLead.cells(), []any{csvCell(f.ToLead.Mean), csvCell(f.ToLead.Within)},
 			f.Abandoned.cells(), []any{csvCell(f.Abandoned.Mean), csvCell(f.Abandoned.Within), f.Level.Abandoned, f.SelfReported, f.NotMeasured},
-			[]any{f.ClosedBeforeHandoff}))
+			[]any{f.ClosedBeforeHandoff}, cmp.Or(f.Bot, &botFigures{}).cells()))
 	}
 	add("all", "", g.All)
 	for _, f := range g.Teams {
@@ -75,6 +77,11 @@ func (f WaitingFigures) cells(ofAgent bool) []any {
 
 func (f durationStats) cells() []any {
 	return []any{f.Count, csvCell(f.Median), csvCell(f.P95), csvCell(f.Longest)}
+}
+
+func (f *botFigures) cells() []any {
+	counts := []any{f.Resolved, f.ClosedUnanswered, f.HandedOff}
+	return slices.Concat(counts, f.Wait.cells(), []any{csvCell(f.Wait.Mean), csvCell(f.Wait.Within)})
 }
 
 func (f serviceLevelStats) cells() []any {

@@ -16,6 +16,7 @@ type Values struct {
 	Email, Phone    string // the contact's
 	Assignee, Owner store.Agent
 	Form            string
+	BotNote         string
 	Answers         map[string]string // by label
 }
 
@@ -54,6 +55,7 @@ var definitions = slices.Concat([]placeholderDefinition{
 	{"form.name", needsAnswers, func(v *Values, _ string) string { return v.Form }},
 	{"conversation.id", "", func(v *Values, _ string) string { return string(v.Conversation.ID) }},
 	{"conversation.attribute.", needsDetails, func(v *Values, key string) string { return findField(v.Conversation.Attributes, key) }},
+	{"conversation.bot_note", needsDetails, func(v *Values, _ string) string { return v.BotNote }},
 	{"inbox.id", "", func(v *Values, _ string) string { return string(v.Inbox.ID) }},
 	{"inbox.name", "", func(v *Values, _ string) string { return v.Inbox.Name }},
 	{"team.id", "", func(v *Values, _ string) string { return string(v.Team.ID) }},

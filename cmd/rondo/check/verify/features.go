@@ -28,6 +28,8 @@ const (
 	nextRepeats                 feature = 17 // An escalation to the next agent runs again for each silent assignee.
 	regionSpellings             feature = 17 // A region matches in any case, and by its country if no member has it.
 	ownersServeInbox            feature = 17 // A contact's owner must be an inbox member, and have the required language and skills.
+	peopleTakeOver              feature = 17 // A pending conversation can be claimed from its bot, and the bot's transfer hands it off.
+	fullBotsBypassed            feature = 17 // An inbox's bot gets no new conversation at its own limit.
 )
 
 // has reports whether the events so far show that f applies. For level 9 they must go back to the

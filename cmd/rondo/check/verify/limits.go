@@ -152,6 +152,9 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 		m := t.members[a.id]
 		m.rateCharges = append(m.rateCharges, rateCharge{e.ID, v.nowMs})
 	}
+	if d.Kind == "bot" {
+		v.checkBotLimit(e, c, a)
+	}
 	if v.isChosenByPerson(e) {
 		return
 	}
@@ -182,6 +185,23 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 		why = cmp.Or(t.unknownConfigReason(), why)
 	}
 	v.countCheck(CheckLimits, why)
+}
+
+// checkBotLimit checks that an inbox's bot gets no new conversation at its own limit. It counts only those that
+// the bot got first while it had a limit, which can be too few, but never too many.
+func (v *Verifier) checkBotLimit(e *Event, c *conversation, bot *agent) {
+	if bot.config == nil || bot.config.Limits.Open == 0 || !v.has(fullBotsBypassed) {
+		return
+	}
+	bot.pending = slices.DeleteFunc(bot.pending, func(id string) bool {
+		other := v.conversations[id]
+		return other == nil || other == c || other.Status != "pending" || other.assignee != bot.id
+	})
+	load, limit := len(bot.pending)+bot.load[loadKey{}], bot.config.Limits.Open
+	if e.Type != "conversation.reopened" && load >= limit {
+		v.addViolation(CheckLimits, e, "bot %s already had %d conversations, and its limit is %d", bot.id, load, limit)
+	}
+	bot.pending = append(bot.pending, c.id)
 }
 
 // confirmsOffer reports whether e assigns c to the agent to whom it was offered, because they accept or a rule names

@@ -27,7 +27,8 @@ func TestOracleWithBotsAndOwners(t *testing.T) {
 	if percent < 95 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
-	features := []string{"bot", "bot_absent", "conversation.handed_off", "deputy", "owner_absent", "contact.merged", "form.submitted"}
+	features := []string{"bot", "bot_absent", "bot_at_capacity", "bot_silent", "conversation.handed_off", "deputy", "owner_absent",
+		"contact.merged", "form.submitted"}
 	for _, feature := range features {
 		if seen[feature] < 3 && *seeds >= 40 {
 			t.Errorf("the load reaches %q only %d times", feature, seen[feature])
@@ -67,13 +68,14 @@ func (l *randomWorkload) botCommands() []fsm.Command {
 		return []fsm.Command{bot}
 	}
 	id := l.randomConversation()
-	switch l.IntN(12) {
+	switch l.IntN(16) {
 	case 0:
 		inbox := l.putInbox(l.randomInbox()).(fsm.PutInbox)
 		inbox.Assignment.Bot = oneOf(l, bot.ID, "")
 		return []fsm.Command{inbox}
 	case 1:
 		bot.Suspended = new(l.IntN(6) == 0)
+		bot.Limits = &fsm.LimitSettings{Open: oneOf(l, nil, new(uint32(1)))}
 		bot.Kind = oneOf(l, "bot", "bot", "bot", "bot", "person")
 		return []fsm.Command{oneOf[fsm.Command](l, bot, bot, fsm.ReleaseAgent{Agent: bot.ID, To: oneOf(l, "keep", "requeue")})}
 	case 2, 3:
@@ -83,6 +85,17 @@ func (l *randomWorkload) botCommands() []fsm.Command {
 	case 5:
 		message := fsm.AddMessage{Conversation: id, ID: string(l.newConversationID()), Direction: "outbound", MintedID: l.newConversationID()}
 		return []fsm.Command{agentCommand{message, bot.ID}}
+	case 6, 7, 8:
+		id = l.newConversationID()
+		person := l.randomAgent()
+		reply := fsm.AddMessage{Conversation: id, ID: string(l.newConversationID()), Direction: "outbound", MintedID: l.newConversationID()}
+		return []fsm.Command{
+			fsm.OpenConversation{ID: id, Inbox: l.randomInbox(), Contact: l.randomContact()},
+			oneOf(l, agentCommand{reply, person}, agentCommand{fsm.ClaimConversation{Conversation: id, Agent: person}, person},
+				agentCommand{fsm.TransferConversation{Conversation: id, Team: l.randomTeam()}, bot.ID}),
+		}
+	case 9:
+		return []fsm.Command{agentCommand{fsm.CloseConversation{Conversation: id}, bot.ID}}
 	default:
 		return []fsm.Command{fsm.HandOffConversation{Conversation: id}}
 	}

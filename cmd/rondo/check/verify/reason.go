@@ -72,7 +72,7 @@ func (v *Verifier) disproveReason(e *Event, c, previous *conversation) (mismatch
 	case "bot":
 		return mismatchIf(c.Status != "pending", "the conversation is not pending"), true
 	case "claim", "manual", "transfer", "undo":
-		return checkRequestedAssignment(e, c, previous)
+		return v.checkRequestedAssignment(e, c, previous)
 	case "waiting", "unassign":
 		return "a decision of that kind assigns nobody", false
 	default:
@@ -175,7 +175,7 @@ func (v *Verifier) isNamedAgentOrDeputy(d *Decision, named string) bool {
 
 // checkRequestedAssignment checks that a decision which is exempt from limits came with the event of a request
 // that can make it. Whom a person picks is their choice.
-func checkRequestedAssignment(e *Event, c, previous *conversation) (mismatch string, given bool) {
+func (v *Verifier) checkRequestedAssignment(e *Event, c, previous *conversation) (mismatch string, given bool) {
 	d, assigned := e.Data.Decision, e.Type == "conversation.assigned"
 	switch d.Kind {
 	case "manual": // a help desk's ticket can also arrive or reopen with an assignee
@@ -188,10 +188,16 @@ func checkRequestedAssignment(e *Event, c, previous *conversation) (mismatch str
 		case (reopened || d.hasNote("answered")) && e.Data.Actor != "agent:"+d.Assignee:
 			return "the actor is " + e.Data.Actor, false
 		}
-		return mismatchIf(assigned && d.PreviousAssignee != "" && d.PreviousAssignee != d.Assignee, d.PreviousAssignee+" had it"), false
+		mayHaveBeenPending := previous.Status == "pending" || previous.Status == ""
+		isFree := d.PreviousAssignee == "" || d.PreviousAssignee == d.Assignee || mayHaveBeenPending && v.mayHave(peopleTakeOver)
+		return mismatchIf(assigned && !isFree, d.PreviousAssignee+" had it"), false
 	case "transfer":
 		if assigned {
 			return mismatchIf(previous.decided && previous.team == c.team, "it stayed in its team"), false
+		}
+		isBotsOwn := e.Type == "conversation.transferred" && c.Status == "pending" && e.Data.Actor == "agent:"+d.Assignee
+		if isBotsOwn && c.team != "" && v.has(peopleTakeOver) {
+			return "a bot's transfer hands the conversation off", false
 		}
 		return mismatchIf(d.Assignee != d.PreviousAssignee, "a transfer only lets the assignee keep a conversation"), false
 	default:

@@ -27,6 +27,7 @@ type agent struct {
 	// What occupies the agent.
 	load       map[loadKey]int
 	offer      *conversation
+	pending    []string  // of a bot with a limit; see checkBotLimit
 	freed      []loadKey // slots that the current command freed
 	wrappingUp bool
 	offerEnded bool // the current command ended the agent's offer

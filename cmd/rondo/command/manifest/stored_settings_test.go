@@ -30,7 +30,7 @@ var omittedSettings = map[string]string{
 // storedState are the fields of the same rows that Rondo maintains itself.
 var storedState = strings.Fields(`
 	Settings.Outgoing Agents.Presence Agents.Plan Agents.LaterPlans Agents.LeftMs Agents.LatestPresence Agents.LatestLoss Agents.WrapUpMs
-	Agents.SummaryMs Agents.TimeOffSinceMs Agents.Leave Agents.AwaitsHandOver Agents.BreachNotices
+	Agents.SummaryMs Agents.TimeOffSinceMs Agents.Leave Agents.AwaitsHandOver Agents.BreachNotices Agents.FirstMessageMs
 	Agents.MissedOffers Teams.Unattended Teams.LastSuccessor Schedules.Horizon Schedules.PastTransitions Connectors.Stats
 	Teams.RetriesPaidMs Webhooks.WebhookProgress Webhooks.Format.ErasureFields Agents.NotAdmitted Connectors.Learned
 	Teams.Calendar.Reason Teams.Calendar.Detail Teams.Calendar.FailedMs Teams.Calendar.FromMs Teams.Calendar.UntilMs`)

@@ -40,7 +40,8 @@ while they were a member, and names the largest cause first.`
 	waitingHelp = `Show the time until a conversation was assigned (WAITED) and until the first reply
 (REPLY), as median, 95th percentile and maximum, followed by the median time to
 later replies and to resolution, and the service level. Customers who are still
-waiting count with their time so far.`
+waiting count with their time so far. A second table shows what bots resolved,
+closed unanswered and handed off, and the wait for a person's reply after that.`
 	waitingExamples = `  rondo report waiting --from 7d
   rondo report waiting --team sales --by hour --zone Europe/Berlin
   rondo report waiting --from 7d --by agent --compare previous --hours inbox`
@@ -87,6 +88,8 @@ var (
 		{"to", "end: a date (inclusive), a timestamp or an age (default: now)"},
 	}
 	waitingFlags = []queryFlag{
+		{"tag", "filter by the conversations' tags, comma-separated"},
+		{"language", "filter by languages, such as de,fr"},
 		{"hours", "time that counts: always, inbox (its office hours) or a schedule (default: always)"},
 		{"within-seconds", "also count the replies within this time, such as 2m"},
 		{"compare", "previous: also show the period before; requires --from"},

@@ -35,6 +35,14 @@ type waitingStats struct {
 	Level                         serviceLevel  `json:"service_level"`
 	SelfReported                  int           `json:"self_reported"`
 	NotMeasured                   int           `json:"not_measured"`
+	Bot                           *botStats     // nil if no bot has closed or handed off anything
+}
+
+type botStats struct {
+	Resolved         int
+	ClosedUnanswered int           `json:"closed_unanswered"`
+	HandedOff        int           `json:"handed_off"`
+	Wait             durationStats `json:"wait_after_handoff"`
 }
 
 type durationStats struct {
@@ -89,10 +97,12 @@ func (r waitingTimeReport) show(p *cli.Printer, title, by string) error {
 		return err
 	}
 	rows := [][]cli.Cell{r.All.tableRow("all")}
+	botRows := r.All.Bot.appendRow(nil, "all")
 	for i, groups := range [][]waitingGroup{r.Teams, r.Inboxes, r.Agents, r.Hours, r.Days} {
 		if grouping := groupings[i]; by == grouping || by == "" && (grouping == "team" || grouping == "inbox") {
 			for _, g := range groups {
 				rows = append(rows, g.tableRow(g.label(grouping)))
+				botRows = g.Bot.appendRow(botRows, g.label(grouping))
 			}
 		}
 	}
@@ -107,11 +117,25 @@ func (r waitingTimeReport) show(p *cli.Printer, title, by string) error {
 	if err == nil && r.All.NotMeasured > 0 {
 		err = p.Line("Not measured: %d, in inboxes whose replies are not reported.", r.All.NotMeasured)
 	}
-	if err != nil || r.All.Abandoned.Count == 0 {
+	if left := r.All.Abandoned; err == nil && left.Count > 0 {
+		err = p.Line("Abandoned: %d, after a median wait of %s and at most %s.",
+			left.Count, formatDuration(left.Median), formatDuration(left.Longest))
+	}
+	if err != nil || botRows == nil {
 		return err
 	}
-	left := r.All.Abandoned
-	return p.Line("Abandoned: %d, after a median wait of %s and at most %s.", left.Count, formatDuration(left.Median), formatDuration(left.Longest))
+	if err := p.Line("Bots:"); err != nil {
+		return err
+	}
+	return p.Table([]string{"GROUP", "RESOLVED", "CLOSED UNANSWERED", "HANDED OFF", "WAIT AFTER HANDOFF", "95%", "LONGEST"}, botRows)
+}
+
+func (b *botStats) appendRow(rows [][]cli.Cell, label string) [][]cli.Cell {
+	if b == nil {
+		return rows
+	}
+	return append(rows, toCells(label, b.Resolved, b.ClosedUnanswered, b.HandedOff,
+		formatDuration(b.Wait.Median), formatDuration(b.Wait.P95), formatDuration(b.Wait.Longest)))
 }
 
 func (g waitingGroup) label(grouping string) string {

@@ -313,6 +313,8 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/known_without_owner", Kind: Choice, Flag: "known-without-owner", Choices: []string{"rotation", "team_inbox"}, Default: "rotation", Help: "where known contacts without an owner go"},
 	{Pointer: "/assignment/when_owner_absent", Kind: Choice, Flag: "when-owner-absent", Choices: []string{"reassign", "keep", "wait"}, Default: "reassign", Help: "what to do if the contact's owner is absent"},
 	{Pointer: "/assignment/bot", Kind: Text, Flag: "bot", Help: "bot agent that handles new conversations first", CompletesFrom: "agents"},
+	{Pointer: "/assignment/hand_off_unanswered", Kind: Bool, Flag: "hand-off-unanswered", Default: true,
+		Help: "hand off a customer whom the bot has not answered by the team's alert time"},
 	{Pointer: "/assignment/set_owner", Kind: Choice, Flag: "set-owner", Choices: []string{"never", "first_assignee"}, Default: "never", Help: "who becomes the contact's owner"},
 	{Pointer: "/assignment/reassign", Kind: Choice, Flag: "reassign", Choices: []string{"anyone", "supervisors"}, Default: "anyone", Help: "who can reassign an assigned conversation"},
 	{Pointer: "/assignment/hours", Kind: Text, Flag: "hours", Help: "schedule with the inbox's office hours (default: always open)", CompletesFrom: "schedules"},

@@ -64,6 +64,7 @@ export const inboxLayout = {
         allow_unassigned_forms: false,
         form_owners: "use",
         bot: null,
+        hand_off_unanswered: true,
         open: null,
         unclaimed_waits: "alert",
         excluded_waits: "alert",

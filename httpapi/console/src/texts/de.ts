@@ -715,6 +715,7 @@ export const de: Texts = {
       set_owner: "Ersten Bearbeiter als Kundenbetreuer festlegen",
       reassign: "Wer Konversationen neu zuweisen darf",
       bot: "Bot für die Erstantwort",
+      hand_off_unanswered: "Kunden an Agenten übergeben, wenn der Bot bis zur Warnung nicht antwortet",
       hours: "Geschäftszeiten",
       outside_hours: "Außerhalb der Geschäftszeiten",
       answering_takes: "Konversationen ohne Zuweisung dem antwortenden Agenten zuweisen",

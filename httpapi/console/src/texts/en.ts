@@ -708,6 +708,7 @@ export const en = {
       set_owner: "Make the first assignee the customer’s owner",
       reassign: "Who can reassign conversations",
       bot: "Bot that replies first",
+      hand_off_unanswered: "Hand off customers whom the bot has not answered by the alert time",
       hours: "Office hours",
       outside_hours: "Outside office hours",
       answering_takes: "Assign an unassigned conversation to the agent who replies",

@@ -5,6 +5,7 @@ export const requests: typeof english = {
   routing: "Zuweisungsverlauf",
   first: "Erste Nachricht",
   latest: "Neueste Nachricht",
+  botNote: "Notiz des Bots",
   noText: "Rondo hat keinen Text zu dieser Konversation.",
   previewsOff: "Dieses Postfach speichert keinen Nachrichtentext.",
   turnOn: "Vorschau einschalten",

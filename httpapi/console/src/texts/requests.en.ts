@@ -7,6 +7,7 @@ export const requests = {
   routing: "Routing history",
   first: "First message",
   latest: "Latest message",
+  botNote: "Note from the bot",
   noText: "Rondo has no text of this conversation.",
   previewsOff: "This inbox keeps no message text.",
   turnOn: "Turn on previews",

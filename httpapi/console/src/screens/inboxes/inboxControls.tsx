@@ -95,6 +95,7 @@ export function inboxControls(draft: Draft<InboxForm>) {
         />
       </SettingRow>
     ),
+    hand_off_unanswered: form.bot !== null && isUpgradedTo(17) && toggle("hand_off_unanswered", true, false),
     open: (
       <SettingRow {...row("open")}>
         <NumberField value={form.open} onChange={(open) => set({ open })} min={1} placeholder={t.setup.noLimit} />

@@ -1,7 +1,9 @@
+import { useEffect, useState } from "preact/hooks";
 import { DateField } from "../../components/entry/DateField";
 import { InlineLabel, Select } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { useClockOptions } from "../../components/ServiceLevel";
+import { useRouteParam } from "../../components/useRouteParam";
 import { clusterNow } from "../../data/clock";
 import { inboxes, teams } from "../../data/directory";
 import { queryString, routeParams } from "../../shell/route";
@@ -9,7 +11,7 @@ import { t } from "../../texts";
 import { type PresetPeriod, periodBounds, presetPeriods, type ReportParams, toRouteSegments } from "./period";
 import { type ReportTab, reportUrl } from "./ReportTabs";
 
-/** The period, team and inbox filters, and the choice of clock. */
+/** The filters of a report, and the choice of clock. */
 export function ReportFilters({ tab, params }: { tab: ReportTab; params: ReportParams }) {
   const goTo = (other: Partial<ReportParams>) => {
     const path = reportUrl(tab, toRouteSegments({ ...params, ...other }));
@@ -33,12 +35,39 @@ export function ReportFilters({ tab, params }: { tab: ReportTab; params: ReportP
         rows={[...inboxes.value.values()]}
         onSelect={(inbox) => goTo({ inbox })}
       />
+      {tab === "performance" && (
+        <>
+          <TextFilter param="tag" name={t.details.tags} />
+          <TextFilter param="language" name={t.details.language} />
+        </>
+      )}
       {/* biome-ignore lint/a11y/noLabelWithoutControl: Select renders the control */}
       <label hidden={tab === "fairness"}>
         <span class="small dim">{t.sla.hours}</span>
         <Select value={params.hours} options={clocks} onSelect={(hours) => goTo({ hours })} />
       </label>
     </form>
+  );
+}
+
+/** A filter that applies on Enter, or when its field is left. */
+function TextFilter({ param, name }: { param: string; name: string }) {
+  const [value, set] = useRouteParam(param);
+  const [typed, setTyped] = useState(value ?? "");
+  useEffect(() => setTyped(value ?? ""), [value]);
+  const apply = () => set(typed.trim().replaceAll(/\s*,\s*/g, ",") || undefined);
+  return (
+    <label>
+      <span class="small dim">{name}</span>
+      <input
+        type="text"
+        size={10}
+        value={typed}
+        onInput={(event) => setTyped(event.currentTarget.value)}
+        onBlur={() => typed !== (value ?? "") && apply()}
+        onKeyDown={(event) => event.key === "Enter" && apply()}
+      />
+    </label>
   );
 }
 

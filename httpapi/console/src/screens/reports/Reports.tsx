@@ -43,13 +43,14 @@ function PeriodReport({ tab, filters: [chosen, ...others] }: { tab: ReportTab; f
   const params = parseReportRoute([period, ...others]);
   const query = toReportQuery(params, new Date(clusterNow()));
   const live = params.period === "today";
+  const { tag, language } = routeParams.value;
   return (
     <>
       <ReportFilters tab={tab} params={params} />
       {tab === "fairness" ? (
         <FairnessReport query={query} live={live} />
       ) : (
-        <WaitTimeReport query={query} hours={params.hours} live={live} />
+        <WaitTimeReport query={{ ...query, ...(tag && { tag }), ...(language && { language }) }} hours={params.hours} live={live} />
       )}
     </>
   );

@@ -11,6 +11,7 @@ import { formatError } from "../../data/errors";
 import { useLive } from "../../data/live";
 import { overdueUrl, waitingStates } from "../../data/overview";
 import { interpolate, t } from "../../texts";
+import { BotFigures } from "./BotFigures";
 import { Breakdown } from "./Breakdown";
 import { HeatMap } from "./HeatMap";
 import { describeChange, formatGroupMeasure, formatMeasure, isDuration, type Measure, measures } from "./measures";
@@ -50,6 +51,7 @@ export function WaitTimeReport({ query, hours, live }: { query: ReportQuery; hou
           <MeasureDetails report={report} measure={measure} query={query} />
           <TrendChart report={report} measure={measure} query={query} />
           <Breakdown report={report} query={query} />
+          <BotFigures report={report} query={query} />
           {query.from !== query.to && <HeatMap report={report} measure={measure} />}
           <WaitingNow report={report} query={query} />
         </>
@@ -104,7 +106,6 @@ function MeasureDetails({ report: { all }, measure, query }: MeasureProps & { qu
     [texts.unassigned, count(all.waiting, stillWaitingUrl(query))],
     [texts.pending, count(all.pending, openedInPeriodUrl(query, { status: "pending" }))],
   ] as [string, ComponentChildren][];
-  if (all.closed_before_handoff > 0) figures.push([texts.closedBeforeHandoff, t.sla.number(all.closed_before_handoff)]);
   if (measure === "service_level")
     figures = [
       [t.sla.target, formatGoal(all.service_level)],

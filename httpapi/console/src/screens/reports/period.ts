@@ -71,20 +71,22 @@ export function toReportQuery(params: ReportParams, today: Date) {
   };
 }
 
-export type ReportQuery = ReturnType<typeof toReportQuery>;
+/** Only the performance report has the filters `tag` and `language`. */
+export type ReportQuery = ReturnType<typeof toReportQuery> & { tag?: string; language?: string };
 
 /** Names an export after its table, its filters and its period. */
-export const exportFileName = (table: string, { team, inbox, from, to }: Omit<ReportQuery, "today">) =>
-  [table, teamName(team), inboxName(inbox), from, to !== from && to].filter(Boolean).join("_");
+export const exportFileName = (table: string, { team, inbox, tag, language, from, to }: Omit<ReportQuery, "today">) =>
+  [table, teamName(team), inboxName(inbox), tag, language, from, to !== from && to].filter(Boolean).join("_");
 
 /** Builds the URL of the list of conversations that were opened in a report's period. */
-export function openedInPeriodUrl({ from, to, team, inbox }: ReportQuery, filter: ConversationFilter = {}): string {
+export function openedInPeriodUrl({ from, to, team, inbox, tag }: ReportQuery, filter: ConversationFilter = {}): string {
   const end = new Date(`${to}T00:00`);
   end.setDate(end.getDate() + 1);
   return conversationsUrl({
     status: "all",
     team,
     inbox,
+    tag,
     opened_after: new Date(`${from}T00:00`).toISOString(),
     older_than: end.toISOString(),
     ...filter,
@@ -92,5 +94,5 @@ export function openedInPeriodUrl({ from, to, team, inbox }: ReportQuery, filter
 }
 
 /** Builds the URL of the list of conversations whose customer has returned since a report's period began. */
-export const returnedSinceUrl = ({ from, team, inbox }: ReportQuery) =>
-  conversationsUrl({ status: "all", team, inbox, returned_after: new Date(`${from}T00:00`).toISOString() });
+export const returnedSinceUrl = ({ from, team, inbox, tag }: ReportQuery) =>
+  conversationsUrl({ status: "all", team, inbox, tag, returned_after: new Date(`${from}T00:00`).toISOString() });

@@ -55,7 +55,7 @@ export function Conversation({ id, listed }: { id: string; listed?: Row | undefi
       </header>
       <div class="conversation-body">
         <div>
-          <Request row={row} />
+          <Request row={row} botNote={timeline?.bot_note} />
           <div class="facts row wrap">
             <h2 class="grow">{t.requests.routing}</h2>
             <Assignee row={row} />

@@ -5,7 +5,7 @@ import { Icon } from "../../components/Icon";
 import { runAction } from "../../data/actions";
 import { currentAgentId, hasPermission, isUpgradedTo } from "../../data/api";
 import { customerName } from "../../data/customers";
-import { agents } from "../../data/directory";
+import { agents, inboxes } from "../../data/directory";
 import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { canReassign } from "./Assignee";
@@ -20,9 +20,7 @@ export function ConversationActions({ row }: { row: Conversation }) {
   const open = row.status !== "closed";
   return (
     <div class="row wrap end conversation-actions">
-      {currentAgentId() && open && !row.assignee && row.assignment.state !== "external" && hasPermission("conversations.claim") && (
-        <ClaimButton row={row} />
-      )}
+      {currentAgentId() && open && canClaim(row) && <ClaimButton row={row} />}
       {row.kind === "lead" && open && <QualifyButton row={row} />}
       <JunkButton row={row} />
       {currentAgentId() && open && canTakeOver(row) && <TakeOverButton row={row} />}
@@ -34,6 +32,13 @@ export function ConversationActions({ row }: { row: Conversation }) {
   );
 }
 
+/** A claim also takes a pending conversation from its bot, unless that is left to supervisors. */
+function canClaim({ assignee, assignment, status, inbox, team }: Conversation) {
+  if (!hasPermission("conversations.claim") || assignment.state === "external") return false;
+  const isRestricted = inboxes.value.get(inbox ?? "")?.assignment.reassign === "supervisors" && !canUndoDecision(team);
+  return !assignee || (status === "pending" && !isRestricted && isUpgradedTo(17));
+}
+
 function ClaimButton({ row }: { row: Conversation }) {
   const claim = () =>
     void runAction(
@@ -43,17 +48,17 @@ function ClaimButton({ row }: { row: Conversation }) {
     );
   return (
     <button type="button" class="button main" data-key="c" onClick={claim}>
-      {t.actions.claim} <kbd>C</kbd>
+      {row.assignee ? t.details.takeOver : t.actions.claim} <kbd>C</kbd>
     </button>
   );
 }
 
-/** Only supervisors can take a conversation from a bot. */
 const canTakeOver = (row: Conversation) =>
   row.assignee !== null &&
   row.assignee !== currentAgentId() &&
   canReassign(row) &&
-  (agents.value.get(row.assignee)?.kind !== "bot" || canUndoDecision(row.team));
+  !canClaim(row) &&
+  (agents.value.get(row.assignee)?.kind !== "bot" || canUndoDecision(row.team) || isUpgradedTo(17));
 
 /** Takes a conversation from its assignee. It fails if the assignee is no longer the one on the screen. */
 function TakeOverButton({ row }: { row: Conversation }) {

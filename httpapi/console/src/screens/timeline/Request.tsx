@@ -12,7 +12,7 @@ import { ReplyBar } from "./ReplyBar";
 import { Submissions } from "./Submissions";
 
 /** What the customer wants, and the way to reply. */
-export function Request({ row }: { row: Conversation }) {
+export function Request({ row, botNote }: { row: Conversation; botNote: string | undefined }) {
   return (
     <section class="request" aria-label={t.requests.title}>
       <p class="row small soft">
@@ -23,6 +23,7 @@ export function Request({ row }: { row: Conversation }) {
         </bdi>
       </p>
       {(row.kind !== "lead" || row.preview) && <Preview row={row} />}
+      {botNote && <Message label={t.requests.botNote} text={botNote} />}
       <Submissions row={row} />
       {isStandaloneLead(row) && row.keep_open && row.status === "open" && <p class="small dim">{t.leads.open}</p>}
       <ReplyBar row={row} />
