@@ -1,11 +1,13 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -21,8 +23,8 @@ type PutMember struct {
 
 	// The member's turns per lap of a `weighted` rotation, from 1 to 100. While the same members
 	// are eligible, each gets exactly their weight in any sequence of as many turns as the sum of
-	// the weights. If omitted, an existing member keeps their weight and a new member gets 1.
-	// Only a supervisor or an admin can change it.
+	// the weights. If omitted, an existing member keeps their weight and a new member gets the most common
+	// weight in the team, or the highest of several. Only a supervisor or an admin can change it.
 	Weight *uint32 `json:"weight" cbor:"3,keyasint,omitempty"`
 }
 
@@ -58,7 +60,11 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 		defer tx.debitRejoiningMember(team.Handle, agent.Handle) // its event follows that of the change
 	}
 	was := team
-	team.Weights = team.WeightsWith(agent.Handle, c.Weight)
+	weight := c.Weight
+	if weight == nil && tx.Has(feature.UsualShares) {
+		weight = new(tx.defaultWeight(team, agent.Handle))
+	}
+	team.Weights = team.WeightsWith(agent.Handle, weight)
 	if team.Roster != nil {
 		// A direct entry keeps the agent in the team even if they leave its groups.
 		roster := append(slices.Clone(team.Roster), store.RosterEntry{Agent: agent.Handle})
@@ -73,6 +79,29 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	tx.changeTeam(team)
 	tx.legacyServeListedMember(team, m, agent)
 	return result, nil
+}
+
+// defaultWeight returns the weight of an agent who is added to a team's list without one. A member of one of its groups keeps
+// their weight. So does an agent who leaves and rejoins by themself, because only a supervisor may change it.
+func (tx *Tx) defaultWeight(team store.Team, agent store.AgentHandle) uint32 {
+	if seat, isMember := tx.Members.Lookup(team.Handle, agent); isMember {
+		return uint32(max(seat.Weight, 1))
+	}
+	if former, hasLeft := tx.FormerMembers.Lookup(team.Handle, agent); hasLeft && tx.callerIfPlainMember(team) == agent {
+		return uint32(max(former.Member.Weight, 1))
+	}
+	var entries [rotation.MaxWeight + 1]int // by weight
+	entries[1] = cmp.Or(len(team.Roster), int(team.Members)) - len(team.Weights)
+	for _, entry := range team.Weights {
+		entries[entry.Weight]++
+	}
+	usual := 1
+	for weight, n := range entries {
+		if n > 0 && n >= entries[usual] {
+			usual = weight
+		}
+	}
+	return uint32(usual)
 }
 
 // newMember returns the row of an agent who joins a team, without a rank. The caller stores it.

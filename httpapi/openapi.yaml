@@ -13052,6 +13052,7 @@ paths:
                   reported: false
                 unanswered: true
                 unanswered_since: "2026-11-21T09:00:00.090Z"
+                waiting_since: "2026-11-21T09:00:00.090Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -16453,6 +16454,13 @@ paths:
                       passed_over_counts: {}
                       fallback_step: null
                       notes: []
+                    facts:
+                      actor: system:anonymous
+                      assignee: Mallory P
+                      inbox: Text messages
+                      method: rotation
+                      occasion: conversation.opened
+                      team: Sales
                   - id: "11.0"
                     at: "2026-11-21T09:00:00.110Z"
                     event: conversation.unassigned
@@ -16490,6 +16498,10 @@ paths:
                       passed_over_counts: {}
                       fallback_step: null
                       notes: []
+                    facts:
+                      actor: system:anonymous
+                      before: Mallory P
+                      method: unassign
                   - id: "12.0"
                     at: "2026-11-21T09:00:00.120Z"
                     event: conversation.requeued
@@ -16527,6 +16539,13 @@ paths:
                       passed_over_counts: {}
                       fallback_step: null
                       notes: []
+                    facts:
+                      actor: system:anonymous
+                      after: Mallory P
+                      assignee: Mallory P
+                      method: rotation
+                      occasion: conversation.requeued
+                      team: Sales
                   - id: "14.0"
                     at: "2026-11-21T09:00:00.140Z"
                     event: conversation.transferred
@@ -16564,6 +16583,12 @@ paths:
                       passed_over_counts: {}
                       fallback_step: null
                       notes: []
+                    facts:
+                      actor: system:anonymous
+                      assignee: Mallory P
+                      before: Mallory P
+                      earlier_team: Sales
+                      method: team_removed
                   - id: "15.0"
                     at: "2026-11-21T09:00:00.150Z"
                     event: conversation.closed
@@ -16573,6 +16598,9 @@ paths:
                     rule_revision: null
                     outcome: null
                     decision: null
+                    facts:
+                      actor: system:anonymous
+                      occasion: conversation.closed
                   - id: "16.0"
                     at: "2026-11-21T09:00:00.160Z"
                     event: conversation.reopened
@@ -16610,6 +16638,12 @@ paths:
                       passed_over_counts: {}
                       fallback_step: null
                       notes: []
+                    facts:
+                      actor: system:anonymous
+                      assignee: Mallory P
+                      before: Mallory P
+                      method: last_assignee
+                      occasion: conversation.reopened
                   - id: "23.2"
                     at: "2026-11-21T09:00:00.190Z"
                     event: conversation.requeued
@@ -16650,6 +16684,12 @@ paths:
                         unavailable: 1
                       fallback_step: null
                       notes: []
+                    facts:
+                      actor: system:anonymous
+                      before: Mallory P
+                      method: waiting
+                      occasion: agent.released
+                      team: Sales
                   - id: "46.1"
                     at: "2026-11-21T09:00:00.210Z"
                     event: conversation.assigned
@@ -16688,6 +16728,12 @@ paths:
                       fallback_step: null
                       notes:
                         - assignee_absent
+                    facts:
+                      actor: system:anonymous
+                      assignee: Mallory P
+                      method: owner
+                      occasion: contact.changed
+                      variant: owner
                   - id: "47.1"
                     at: "2026-11-21T09:00:00.220Z"
                     event: conversation.requeued
@@ -16728,6 +16774,13 @@ paths:
                         unavailable: 1
                       fallback_step: null
                       notes: []
+                    facts:
+                      actor: system:anonymous
+                      before: Mallory P
+                      method: waiting
+                      occasion: contact.changed
+                      team: Sales
+                      variant: former_owner
                   - id: "51.0"
                     at: "2026-11-21T09:00:00.260Z"
                     event: message.sent
@@ -16737,6 +16790,9 @@ paths:
                     rule_revision: null
                     outcome: null
                     decision: null
+                    facts:
+                      actor: system:anonymous
+                      occasion: message.sent
                   - id: "53.0"
                     at: "2026-11-21T09:00:00.280Z"
                     event: conversation.priority_changed
@@ -16746,6 +16802,10 @@ paths:
                     rule_revision: null
                     outcome: null
                     decision: null
+                    facts:
+                      actor: system:anonymous
+                      occasion: conversation.priority_changed
+                      priority: "5"
                   - id: "54.0"
                     at: "2026-11-21T09:00:00.290Z"
                     event: conversation.snoozed
@@ -16755,6 +16815,11 @@ paths:
                     rule_revision: null
                     outcome: null
                     decision: null
+                    facts:
+                      actor: system:anonymous
+                      occasion: conversation.snoozed
+                      until: "2026-11-28T09:00:00Z"
+                      variant: until
                   - id: "55.0"
                     at: "2026-11-21T09:00:00.300Z"
                     event: conversation.tagged
@@ -16764,6 +16829,10 @@ paths:
                     rule_revision: null
                     outcome: null
                     decision: null
+                    facts:
+                      actor: system:anonymous
+                      occasion: conversation.tagged
+                      tags: vip
                   - id: "56.0"
                     at: "2026-11-21T09:00:00.310Z"
                     event: conversation.untagged
@@ -16773,6 +16842,10 @@ paths:
                     rule_revision: null
                     outcome: null
                     decision: null
+                    facts:
+                      actor: system:anonymous
+                      occasion: conversation.untagged
+                      tags: vip
             text/plain:
               schema:
                 type: string
@@ -35326,7 +35399,7 @@ paths:
       operationId: tryWrittenRule
       tags: [rules]
       summary: Test an unsaved rule on recent conversations
-      description: Evaluates the rule in the request body against the last 100 conversations that you can see, as if its trigger fired for each of them now. For a trigger on openings, first messages or forms, each conversation is taken as it arrived, with its contact as they are now, and `difference` says where it would go with and without the rule. Nothing is saved or changed, and the rule does not need to exist.
+      description: Evaluates the rule in the request body against the last 100 conversations that you can see, as if its trigger fired for each of them now. For a trigger on openings, first messages or forms, each conversation is taken as it arrived, with its contact as they are now, and `difference` says where it would go with and without the rule. A rule on forms is tested on the last 100 leads. Nothing is saved or changed, and the rule does not need to exist.
       x-permission: rules.read
       parameters:
         - name: id
@@ -43104,6 +43177,9 @@ components:
           type: string
           x-extensible-enum: [round_robin, least_open, weighted, fewest_given]
           description: The strategy for most of the work. `least_open` evens out open conversations, and does not aim at `share`.
+        overrides_weights:
+          type: boolean
+          description: Whether a rule's strategy replaced the team's unequal weights for most of the work. Omitted if false.
     AnsweredConversation:
       type: object
       description: One of the agent's conversations with new messages.
@@ -45232,6 +45308,10 @@ components:
           type: string
           format: date-time
           description: 'When that wait began: with the oldest unanswered message, or with a transfer. Omitted unless `unanswered` is set.'
+        waiting_since:
+          type: string
+          format: date-time
+          description: When the customer began to wait, including their time with an assignee who did not reply. Omitted unless they wait for an assignee.
     ConversationAssignment:
       type: object
       description: A conversation's assignment state and the reason for it.
@@ -47876,6 +47956,11 @@ components:
           nullable: true
           x-omitempty: true
           description: Whether new agents start as available.
+        create_teams:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: Whether to create the teams that do not exist.
         require_teams:
           type: boolean
           nullable: true
@@ -50431,6 +50516,10 @@ components:
           type: string
           format: date-time
           description: 'When that wait began: with the oldest unanswered message, or with a transfer. Omitted unless `unanswered` is set.'
+        waiting_since:
+          type: string
+          format: date-time
+          description: When the customer began to wait, including their time with an assignee who did not reply. Omitted unless they wait for an assignee.
       x-nullable-of: Conversation
       nullable: true
     NullableDecision:
@@ -53371,7 +53460,7 @@ components:
           maximum: 100
           nullable: true
           x-omitempty: true
-          description: The member's turns per lap of a `weighted` rotation, from 1 to 100. While the same members are eligible, each gets exactly their weight in any sequence of as many turns as the sum of the weights. If omitted, an existing member keeps their weight and a new member gets 1. Only a supervisor or an admin can change it.
+          description: The member's turns per lap of a `weighted` rotation, from 1 to 100. While the same members are eligible, each gets exactly their weight in any sequence of as many turns as the sum of the weights. If omitted, an existing member keeps their weight and a new member gets the most common weight in the team, or the highest of several. Only a supervisor or an admin can change it.
     PutNumbering:
       type: object
       description: Sets the default country for telephone numbers without a country code. An inbox can override it. The addresses of all contacts are then normalised again in the background.
@@ -57469,6 +57558,11 @@ components:
         assignee_outside_team:
           type: boolean
           description: Whether a reopened conversation left its assignee, who was not a member of its team. Omitted if false.
+        facts:
+          type: object
+          additionalProperties:
+            type: string
+          description: The names, numbers and texts in `sentence`, from which the console writes it in other languages. The keys can change at any time, like the sentence.
         missed_rules:
           type: array
           items:
@@ -58613,7 +58707,7 @@ components:
           type: integer
           format: int64
           nullable: true
-          description: The median.
+          description: The middle value, or the rounded mean of the two in the middle.
         p95_seconds:
           type: integer
           format: int64
@@ -58772,6 +58866,11 @@ components:
           items:
             type: string
           description: JSON pointers to the steps that would run, up to the first wait or jump. Branches are evaluated before any step runs.
+        values:
+          type: array
+          items:
+            $ref: '#/components/schemas/ComparedValue'
+          description: The answers that missed the rule, or that cannot be read. Omitted if there are none.
         from:
           type: object
           allOf:

@@ -492,7 +492,8 @@ func (r *reportRecount) figures() map[string]float64 {
 			sum += ms / 1000
 		}
 		all[name+"/mean_seconds"] = math.Round(float64(sum) / float64(len(waits)))
-		for figure, percent := range map[string]int{"median": 50, "p95": 95, "longest": 100} {
+		all[name+"/median_seconds"] = math.Round(float64(waits[(len(waits)-1)/2]/1000+waits[len(waits)/2]/1000) / 2)
+		for figure, percent := range map[string]int{"p95": 95, "longest": 100} {
 			all[name+"/"+figure+"_seconds"] = float64(waits[int(math.Ceil(float64(percent*len(waits))/100))-1] / 1000)
 		}
 	}

@@ -119,10 +119,10 @@ func TestWaitingIsMeasured(t *testing.T) {
 	doRequest(h, "POST", "/v1/conversations/"+list[3].ID+"/close", "")
 	got := getReport[waitingReportJSON](t, h, "/v1/reports/waiting?zone=Asia/Kolkata")
 	all := got.All
-	if all.Came != 5 || all.Waited.Count != 3 || *all.Waited.Median != 600 || *all.Waited.P95 != 1800 || *all.Waited.Longest != 1800 {
+	if all.Came != 5 || all.Waited.Count != 3 || *all.Waited.Median != 1200 || *all.Waited.P95 != 1800 || *all.Waited.Longest != 1800 {
 		t.Errorf("waited: %+v", all)
 	}
-	if all.Waiting != 1 || all.Unassigned != 1 || all.Unanswered != 1 || all.Silent != 1 || *all.FirstReply.Median != 600 {
+	if all.Waiting != 1 || all.Unassigned != 1 || all.Unanswered != 1 || all.Silent != 1 || *all.FirstReply.Median != 1200 {
 		t.Errorf("apart: %+v", all)
 	}
 	if len(got.WaitingNow) != 1 || got.WaitingNow[0].Conversation != list[4].ID {

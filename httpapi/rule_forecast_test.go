@@ -34,7 +34,7 @@ func TestRuleTestShowsTheDifference(t *testing.T) {
 	g.mustRequest(t, "admin", "POST", "/v1/inboxes/sms/messages", `{"id":"m","from":{"address":"kim@example.com"}}`)
 	try := func(rule string) string { return g.request("admin", "POST", "/v1/rules/large/try", rule).body }
 	wantTexts(t, try(largeCompanyRule("demo", 500)),
-		`"moves":[{"inbox":"sms","from":{"kind":"team","id":"sales"},"to":{"kind":"team","id":"large"},"count":2}],"unchanged":4`,
+		`"moves":[{"inbox":"sms","from":{"kind":"team","id":"sales"},"to":{"kind":"team","id":"large"},"count":2}],"unchanged":3`,
 		`"value":"80","count":2`, `"value":"many","unreadable_as":"number","count":1`)
 	wantTexts(t, try(largeCompanyRule("Demo", 500)), `"moves":[]`, `!"answers":true`, `{"field":"form","value":"demo","count":5}`)
 	wantTexts(t, try(`{"name":"R","on":{"on":"conversation_closed"},"steps":[]}`), `"difference":null`)
@@ -132,8 +132,8 @@ func TestOtherFormsAreNoMissedValues(t *testing.T) {
 	g.mustRequest(t, "admin", "POST", "/v1/inboxes/sms/forms", `{"form":"newsletter","from":{"address":"a@other.example"}}`)
 	byCondition := `{"name":"R","on":{"on":"form_submitted"},"steps":[],"when":{"field":"form","op":"is","value":"demo"}}`
 	try := func(rule string) string { return g.mustRequest(t, "admin", "POST", "/v1/rules/large/try", rule).body }
-	wantTexts(t, try(largeCompanyRule("demo", 500)), `"value":"80"`, `!"field":"form"`)
-	wantTexts(t, try(byCondition), `!"field":"form"`)
+	wantTexts(t, try(largeCompanyRule("demo", 500)), `"value":"80"`, `!"value":"newsletter","count"`)
+	wantTexts(t, try(byCondition), `!"value":"newsletter","count"`)
 	wantTexts(t, try(strings.Replace(byCondition, "demo", "dmeo", 1)), `{"field":"form","value":"demo","count":1}`)
 }
 

@@ -369,6 +369,11 @@ const (
 	SkipCostsOneTurn Feature = 14 // In the shared ring, a skipping member earns their part of the turn that a colleague takes instead.
 )
 
+// Level 17: shares.
+const (
+	UsualShares Feature = 17 // A member who is added without a weight gets the team's most common one.
+)
+
 // Level 14: bots.
 const (
 	LastAssigneeSkipsBots Feature = 14 // A bot is a last assignee only as a team member, also at a reopening.

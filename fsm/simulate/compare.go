@@ -206,7 +206,7 @@ func (m figureCalculator) figures(r *replayResult) Figures {
 	}
 	slices.Sort(waits)
 	f.Distribution[len(f.Distribution)-1], f.Waited, f.WithinPercent = f.Unassigned, len(waits)-f.Distribution[0], percent(within, f.Conversations)
-	f.Wait = Waits{totalMs / secondMs / int64(max(len(waits), 1)), percentile(waits, 50), percentile(waits, 95), percentile(waits, 100)}
+	f.Wait = Waits{totalMs / secondMs / int64(max(len(waits), 1)), median(waits), percentile(waits, 95), percentile(waits, 100)}
 	if met, breached := levels[store.ServiceLevelMet], levels[store.ServiceLevelBreached]; met+breached > 0 {
 		f.ServiceLevelPercent = new(percent(met, met+breached))
 	}
@@ -222,6 +222,14 @@ func percentile(sorted []int64, p int) int64 {
 		return 0
 	}
 	return sorted[(p*len(sorted)+99)/100-1]
+}
+
+// median returns the middle value, or the rounded mean of the two in the middle.
+func median(sorted []int64) int64 {
+	if len(sorted) == 0 {
+		return 0
+	}
+	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2] + 1) / 2
 }
 
 func (m figureCalculator) agentShares(unchanged, drafted *replayResult) []AgentShare {

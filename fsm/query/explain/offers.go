@@ -45,11 +45,13 @@ func describeOfferStrategy(s explainer) string {
 }
 
 // describeOfferTimeout returns how long the agent has to accept.
-func describeOfferTimeout(s explainer) string {
+func describeOfferTimeout(s explainer) string { return formatDuration(s.offerTimeoutMs()) }
+
+func (s explainer) offerTimeoutMs() int64 {
 	if row, ok := s.state.Offers.Get(s.rec.Offer); ok {
-		return formatDuration(row.DueMs - row.MadeMs)
+		return row.DueMs - row.MadeMs
 	}
-	return formatDuration(s.team.Rotation.OfferMs)
+	return s.team.Rotation.OfferMs
 }
 
 // describeTriggeringOfferEnd describes how the offer that triggered the decision ended.

@@ -57,9 +57,12 @@ func conversationName(s explainer) string {
 	return "conversation " + string(row.ID)
 }
 
+// formInboxName replaces the name of an inbox that the lead's owner may not see.
+const formInboxName = "the form's inbox"
+
 func inboxName(s explainer) string {
 	if d := s.rec.Decision; s.isLead() && d != nil && slices.Contains(d.Notes, store.OwnerNoAccess) {
-		return "the form's inbox"
+		return formInboxName
 	}
 	if s.rec.Inbox == 0 && s.rec.Routing.Lead {
 		return "the team inbox"

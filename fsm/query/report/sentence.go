@@ -16,6 +16,9 @@ func (s AgentTurns) Sentence() string {
 	if s.Work.Strategy == store.LeastOpen && s.Work.Difference != 0 {
 		text += "; least_open evens out open conversations, not totals"
 	}
+	if s.Work.OverridesWeights {
+		text += "; a rule's strategy overrides the team's weights"
+	}
 	var actions []string
 	for action, n := range s.Actions {
 		if n > 0 {

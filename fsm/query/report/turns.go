@@ -74,6 +74,9 @@ func (l *EventLedger) TurnReport(s *store.State, period Period) TurnReport {
 func (l *EventLedger) countTurns(s *store.State, period Period, listed store.AgentHandle) *turnCounter {
 	count := &turnCounter{state: s, statuses: l.statuses, fromMs: period.FromMs, teams: map[store.TeamHandle]*teamTurns{}}
 	for _, at := range sliceInPeriod(l.slots, period) {
+		if at.reason.actual == rotation.Requirement {
+			at.reason.actual = count.absenceOrRequirement(at)
+		}
 		if !period.Counts(at.inbox, at.team) {
 			count.addFilteredVisit(at)
 			continue
@@ -94,6 +97,22 @@ func (l *EventLedger) countTurns(s *store.State, period Period, listed store.Age
 		}
 	}
 	return count
+}
+
+// absenceOrRequirement returns why a member missed a turn whose requirement they did not meet. Routing records the requirement
+// even for an absent member, who also misses the conversations that they could take, so the absence is the cause.
+func (t *turnCounter) absenceOrRequirement(at ringVisit) rotation.Verdict {
+	status, _ := t.statuses.statusAt(t.state, at.agent, at.ms)
+	changes := t.statuses[at.agent]
+	isKnown := len(changes) == 0 || changes[0].ms <= at.ms
+	if !isKnown || status == rotation.StatusAvailable || status == rotation.StatusInBreak {
+		return rotation.Requirement
+	}
+	team, _ := t.state.Teams.Get(at.team)
+	if verdict := rotation.Judge(status, team.Rotation.AssignTo); verdict != rotation.Eligible {
+		return verdict
+	}
+	return rotation.Requirement
 }
 
 // summarizeTurns closes the accounts of count, and adds the rest of the period's figures.

@@ -346,15 +346,20 @@ func sortedBySeconds(samples []uint64) []uint64 {
 // recordRank records the group's nth smallest time and returns the next rank needed.
 func (s *DurationStats) recordRank(n, seconds int) (next int) {
 	size := s.Count + s.Ongoing
-	for _, figure := range []struct {
-		rank int
-		is   *int
-	}{{(size + 1) / 2, &s.Median}, {(95*size + 99) / 100, &s.P95}, {size, &s.Longest}} {
-		if figure.rank > n {
-			return figure.rank
-		}
-		if figure.rank == n {
-			*figure.is = seconds
+	lowerMiddle, upperMiddle, p95 := (size+1)/2, size/2+1, (95*size+99)/100
+	if n == lowerMiddle {
+		s.Median = seconds
+	}
+	if n == upperMiddle {
+		s.Median = (s.Median + seconds + 1) / 2
+	}
+	if n == p95 {
+		s.P95 = seconds
+	}
+	s.Longest = seconds
+	for _, rank := range []int{lowerMiddle, upperMiddle, p95, size} {
+		if rank > n {
+			return rank
 		}
 	}
 	return 0

@@ -19,6 +19,8 @@ type Work struct {
 	Difference int            // Kept less Share, rounded
 	Causes     []WorkCause    // the largest in the direction of Difference first
 	Strategy   store.Strategy // under which most of that work arrived
+
+	OverridesWeights bool // for most of that work, a rule replaced the team's unequal weights with an even share
 }
 
 // A workRoute is a way in which work reaches or leaves an agent.
@@ -131,6 +133,7 @@ type workTally struct {
 	share          [workRouteCount]float64
 	strategies     []float64 // the share, by strategy
 	asAccountOwner int
+	overridden     float64 // the part of the share for which a rule ignored the weights, less the rest
 }
 
 // A workPool identifies the work that is divided among the same members by the same weights.
@@ -260,8 +263,13 @@ func (w workCounter) countReceived(received *move, route workRoute, n int) {
 // dividePool gives each member their share of a pool.
 func (w workCounter) dividePool(pool workPool, counts *[workRouteCount]int) {
 	var weights float64
+	overridden := -1.0
+	isOverride := pool.revision.Strategy == store.Weighted && pool.strategy != store.Weighted
 	for _, seat := range pool.revision.Seats {
 		weights += float64(seat.Weight)
+		if isOverride && seat.Weight != pool.revision.Seats[0].Weight {
+			overridden = 1
+		}
 	}
 	for _, seat := range pool.revision.Seats {
 		part := 1 / float64(len(pool.revision.Seats))
@@ -275,6 +283,7 @@ func (w workCounter) dividePool(pool workPool, counts *[workRouteCount]int) {
 		for route, n := range counts {
 			work.share[route] += part * float64(n)
 			work.strategies[pool.strategy] += part * float64(n)
+			work.overridden += overridden * part * float64(n)
 		}
 	}
 }
@@ -288,6 +297,7 @@ func (m *agentTotal) toWork() Work {
 		ByOtherRoutes: own[routeOther],
 		PassedOn:      own[routePassedOn],
 	}
+	work.OverridesWeights = m.work.overridden > negligible
 	received := m.fair + share[routeOwner] + share[routeHand] + share[routeOther]
 	work.Share = toHundredths(received - share[routePassedOn])
 	work.Kept = work.ByTurn + work.AsOwner + work.ByHand + work.ByOtherRoutes - work.PassedOn

@@ -15,7 +15,7 @@ test("the console speaks the language of who looks", async () => {
   await page.getByRole("link", { name: "Ann Lee" }).click();
   await page.getByText("Rotation anzeigen").click();
   await page.getByText("Erste Zuweisung in dieser Rotation").waitFor();
-  await page.getByText("Im Postfach SMS eröffnet. Zugewiesen an Chris Alder. Grund: reguläre Rotation.").waitFor();
+  await page.getByText("Nachricht im Postfach SMS eingegangen. Zugewiesen an Chris Alder. Grund: reguläre Rotation in Sales.").waitFor();
   assert.deepEqual(page.pageErrors, []);
 });
 

@@ -9,6 +9,7 @@ type ImportOptions struct {
 
 	AddTags       *bool `json:"add_tags"`       // Whether a row adds to a contact's tags, instead of replacing them. Defaults to true.
 	Available     bool  `json:"available"`      // Whether new agents start as available.
+	CreateTeams   bool  `json:"create_teams"`   // Whether to create the teams that do not exist.
 	RequireTeams  *bool `json:"require_teams"`  // Whether an unknown team rejects the row, instead of causing a warning. Defaults to true.
 	KeepLanguages bool  `json:"keep_languages"` // Whether to store a language such as `German` as written, instead of as `de`.
 	RestoreOwners bool  `json:"restore_owners"` // Whether a row can give a contact back to an earlier owner.

@@ -55,6 +55,9 @@ type timelineEntryView struct {
 	SelfReported bool `json:"self_reported,omitempty"`
 	// Whether a reopened conversation left its assignee, who was not a member of its team. Omitted if false.
 	AssigneeOutsideTeam bool `json:"assignee_outside_team,omitempty"`
+	// The names, numbers and texts in `sentence`, from which the console writes it in other languages. The keys can change at any
+	// time, like the sentence.
+	Facts map[string]string `json:"facts,omitempty"`
 	// The first three rules that did not match, with the conditions that failed. Omitted if there are none.
 	MissedRules []missedRuleView `json:"missed_rules,omitempty"`
 	// `sentence` without the rules that did not match, for a client that shows `missed_rules` itself. Omitted like that field.
@@ -111,6 +114,7 @@ func viewTimelineEntry(v *store.State, rec store.Record, misses []explain.RuleMi
 		Sentence: explain.TimelineEntryWithMisses(v, rec, misses), Outcome: render.OrNull(rec.Outcome), SelfReported: rec.SelfReported,
 		MissedRules: viewMissedRules(misses),
 	}
+	m.Facts = explain.TimelineFacts(v, rec, m.Sentence)
 	if len(misses) > 0 {
 		withoutMisses := rec
 		withoutMisses.Decision = new(*rec.Decision)

@@ -93,17 +93,26 @@ type absenceEnd struct {
 	EndsWithShiftAt Timestamp `json:"ends_with_shift_at,omitempty"`
 }
 
+// viewDeputy returns nil for a deputy who has been deleted, because routing ignores them.
+func viewDeputy(v *store.State, handle store.AgentHandle) *string {
+	if deputy, exists := v.Agents.GetUnlessRemoved(handle); exists {
+		return OrNull(deputy.ID)
+	}
+	return nil
+}
+
 // ViewPresence renders an agent's current presence.
 func ViewPresence(v *store.State, row store.Agent) PresenceView {
 	p := row.Presence
 	view := PresenceView{
 		Status: p.Status.String(), Reason: OrNull(p.Reason), Since: FormatTimestamp(p.SinceMs), By: p.By, Until: FormatTimestamp(p.UntilMs),
-		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)), Deputy: AgentIDOrNull(v, p.Deputy), agent: row.Handle,
+		LeaseSeconds: LeaseSecondsOrNull(p.Lease.PeriodMs), LeaseExpires: FormatTimestamp(p.LeaseExpiresMs(v)),
+		Deputy: viewDeputy(v, p.Deputy), agent: row.Handle,
 		WrapUpUntil: FormatTimestamp(row.WrapUpMs), Plans: []presencePlanView{},
 	}
 	view.Zone = findAgentZone(v, row)
 	view.Indefinite = p.IsIndefinite()
-	view.HasStandingDeputy = p.HasStandingDeputy
+	view.HasStandingDeputy = p.HasStandingDeputy && view.Deputy != nil
 	for _, absence := range row.Leave.Absences() {
 		if absence.UntilMs > v.NowMs {
 			view.CalendarAbsences = append(view.CalendarAbsences, ViewCalendarAbsence(absence.FromMs, absence.UntilMs))
@@ -120,7 +129,7 @@ func ViewPresence(v *store.State, row store.Agent) PresenceView {
 		}
 		view.Plans = append(view.Plans, presencePlanView{
 			Status: plan.Status.String(), Reason: OrNull(plan.Reason), From: FormatTimestamp(plan.FromMs), Until: FormatTimestamp(plan.UntilMs),
-			LeaseSeconds: LeaseSecondsOrNull(plan.LeaseMs), By: plan.By, Deputy: AgentIDOrNull(v, plan.Deputy), absenceEnd: end,
+			LeaseSeconds: LeaseSecondsOrNull(plan.LeaseMs), By: plan.By, Deputy: viewDeputy(v, plan.Deputy), absenceEnd: end,
 		})
 	}
 	if len(view.Plans) > 0 {

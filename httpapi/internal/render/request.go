@@ -26,6 +26,8 @@ type conversationRequest struct {
 	Unanswered bool `json:"unanswered,omitempty"`
 	// When that wait began: with the oldest unanswered message, or with a transfer. Omitted unless `unanswered` is set.
 	UnansweredSince Timestamp `json:"unanswered_since,omitempty"`
+	// When the customer began to wait, including their time with an assignee who did not reply. Omitted unless they wait for an assignee.
+	WaitingSince Timestamp `json:"waiting_since,omitempty"`
 }
 
 // A messagePreviewView is the beginning of what the customer wrote, as plain text. Shortened text ends in `…`.
@@ -60,6 +62,12 @@ func (r *RequestViewer) View(row store.Conversation) ConversationView {
 	view.Unanswered = isUnanswered(r.state, &row)
 	if view.Unanswered {
 		view.UnansweredSince = FormatTimestamp(cmp.Or(row.Messages.SinceMs, row.OpenedMs))
+	}
+	if wait, isWaiting := r.state.Conversations.PossibleWait(&row); isWaiting && row.Assignment.Assignee == 0 {
+		if row.IsOwedResponse() {
+			wait.SinceMs = min(wait.SinceMs, cmp.Or(row.Messages.SinceMs, row.OpenedMs))
+		}
+		view.WaitingSince = FormatTimestamp(wait.SinceMs)
 	}
 	inbox := row.Inbox
 	if p := r.state.PreviewOf(&row); p.Conversation != 0 {

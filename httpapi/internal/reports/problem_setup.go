@@ -29,7 +29,24 @@ func (h *Handlers) findDisruptions(ctx context.Context, a *rest.API, r reportReq
 		return nil
 	}
 	survey, _ := h.readRecentNodes(ctx, a, r.nowMs) // a failure is listed as a problem
-	return h.findSurveyedProblems(r.request, a, r.view, survey, by)
+	return slices.DeleteFunc(h.findSurveyedProblems(r.request, a, r.view, survey, by), r.isOfOtherTeams)
+}
+
+// isOfOtherTeams reports whether the request names teams, and p concerns only other teams or their agents.
+func (r reportRequest) isOfOtherTeams(p listedProblem) bool {
+	if r.request == nil || r.request.Query["team"] == "" {
+		return false
+	}
+	if team, exists := r.view.Teams.ByID(store.TeamID(p.Subject.ID)); exists && p.Subject.Kind == "team" {
+		return !r.teams.Has(team.Handle)
+	}
+	for _, id := range p.Agents {
+		agent, _ := r.view.Agents.ByID(id)
+		if slices.ContainsFunc(slices.Collect(r.view.Members.TeamsOf(agent.Handle)), r.teams.Has) {
+			return false
+		}
+	}
+	return len(p.Agents) > 0
 }
 
 // findSurveyedProblems is findDisruptions for a given survey, which is nil if it has failed.

@@ -88,6 +88,8 @@ type agentWork struct {
 	Causes []workCause `json:"causes"`
 	// The strategy for most of the work. `least_open` evens out open conversations, and does not aim at `share`.
 	Strategy string `json:"strategy"`
+	// Whether a rule's strategy replaced the team's unequal weights for most of the work. Omitted if false.
+	OverridesWeights bool `json:"overrides_weights,omitempty"`
 }
 
 // A workCause is one reason why an agent kept more or less than their colleagues.
@@ -183,7 +185,7 @@ func viewWork(work report.Work) agentWork {
 	view := agentWork{
 		ByTurn: work.ByTurn, AsOwner: work.AsOwner, ByHand: work.ByHand, ByOtherRoutes: work.ByOtherRoutes,
 		PassedOn: work.PassedOn, Kept: work.Kept, Share: hundredthsToTurns(work.Share), Difference: work.Difference,
-		Causes: []workCause{}, Strategy: work.Strategy.String(),
+		Causes: []workCause{}, Strategy: work.Strategy.String(), OverridesWeights: work.OverridesWeights,
 	}
 	for _, cause := range work.Causes {
 		view.Causes = append(view.Causes, workCause{cause.Name, cause.Size})
@@ -193,7 +195,8 @@ func viewWork(work report.Work) agentWork {
 
 func hundredthsToTurns(hundredths int) float64 { return float64(hundredths) / 100 }
 
-// table has a column for every skip reason, so that tables for different periods line up.
+// table has a column for every skip reason, so that tables for different periods line up. Its "difference" is the
+// one that the console, the CLI and the text show.
 func (r TurnsReport) table() report.Table {
 	reasons := store.SkipReasonNames()
 	t := report.Table{Columns: []string{"agent", "name", "turns", "fair_share", "difference", "taken_over"}}
@@ -201,9 +204,10 @@ func (r TurnsReport) table() report.Table {
 		t.Columns = append(t.Columns, "lost_"+reason)
 	}
 	t.Columns = append(t.Columns, "as_account_owner", "text")
-	t.Columns = append(t.Columns, "by_turn", "as_owner", "by_hand", "by_other_routes", "passed_on", "kept", "share")
+	t.Columns = append(t.Columns, "by_turn", "as_owner", "by_hand", "by_other_routes", "passed_on", "kept", "share", "turn_difference")
 	for _, agent := range r.Agents {
-		row := []any{agent.Agent, agent.Name, agent.Turns, agent.FairShare, agent.Difference, agent.TakenOver}
+		work := agent.Work
+		row := []any{agent.Agent, agent.Name, agent.Turns, agent.FairShare, work.Difference, agent.TakenOver}
 		lost := map[string]float64{}
 		for _, l := range agent.Lost {
 			lost[l.Reason] = l.Turns
@@ -212,8 +216,8 @@ func (r TurnsReport) table() report.Table {
 			row = append(row, lost[reason])
 		}
 		row = append(row, agent.AsAccountOwner, agent.Text)
-		work := agent.Work
-		t.Rows = append(t.Rows, append(row, work.ByTurn, work.AsOwner, work.ByHand, work.ByOtherRoutes, work.PassedOn, work.Kept, work.Share))
+		row = append(row, work.ByTurn, work.AsOwner, work.ByHand, work.ByOtherRoutes, work.PassedOn, work.Kept, work.Share)
+		t.Rows = append(t.Rows, append(row, agent.Difference))
 	}
 	return t
 }

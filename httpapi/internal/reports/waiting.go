@@ -98,7 +98,7 @@ type durationStats struct {
 	Ongoing int  `json:"ongoing"`         // The number of customers who are still waiting. Always 0 for `resolution` and `abandoned`.
 	Within  *int `json:"within"`          // The number of completed waits of at most `within_seconds`; null without that parameter.
 	Mean    *int `json:"mean_seconds"`    // The mean.
-	Median  *int `json:"median_seconds"`  // The median.
+	Median  *int `json:"median_seconds"`  // The middle value, or the rounded mean of the two in the middle.
 	P95     *int `json:"p95_seconds"`     // The 95th percentile.
 	Longest *int `json:"longest_seconds"` // The maximum.
 }

@@ -76,6 +76,8 @@ type testedConversationView struct {
 	// JSON pointers to the steps that would run, up to the first wait or jump. Branches are
 	// evaluated before any step runs.
 	Steps []string `json:"steps"`
+	// The answers that missed the rule, or that cannot be read. Omitted if there are none.
+	Values []render.ComparedValueView `json:"values,omitempty"`
 
 	From       *ruleDestinationView `json:"from,omitempty"`        // Where the published rules send it. Omitted unless it would go elsewhere.
 	To         *ruleDestinationView `json:"to,omitempty"`          // Where it would go after publishing. Omitted like `from`.
@@ -90,6 +92,11 @@ func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	where, err := conversations.ResolveConversationFilters(c, v, conversations.ConversationList{})
 	if err != nil {
 		return rest.Response{}, err
+	}
+	saved, _ := v.Rules.ByID(written.ID)
+	isOnFormsOnly := written.On.On == store.OnFormSubmitted && (saved.Live == nil || saved.Live.On.On == store.OnFormSubmitted)
+	if isOnFormsOnly { // other conversations would crowd out the leads, and neither version can route them
+		where.Lead = store.NewValueSetFilter[uint8](1)
 	}
 	view := UnsavedRuleTestView{Index: v.Index, Items: []testedConversationView{}}
 	caller := c.Principal.Caller(v)
@@ -131,6 +138,7 @@ func viewTestedConversation(id store.ConversationID, body store.RuleBody, foreca
 		Conversation:  id,
 		ruleMatchView: viewRuleMatch(body, forecast.RuleTrialResult),
 		Steps:         append([]string{}, forecast.Steps...),
+		Values:        render.ViewComparedValues(forecast.Values),
 		CannotTell:    forecast.Doubt,
 	}
 	if forecast.Before != forecast.After {

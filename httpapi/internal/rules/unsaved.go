@@ -26,7 +26,7 @@ var unsavedRuleRoutes = []rest.Route{
 		Description: "Evaluates the rule in the request body against the last 100 conversations that you can see, as if its trigger " +
 			"fired for each of them now. For a trigger on openings, first messages or forms, each conversation is taken as it arrived, " +
 			"with its contact as they are now, and `difference` says where it would go with and without the rule. " +
-			"Nothing is saved or changed, and the rule does not need to exist.",
+			"A rule on forms is tested on the last 100 leads. Nothing is saved or changed, and the rule does not need to exist.",
 		ExamplePath: "/v1/rules/vip/try", ExampleBody: `{"name":"VIP","on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"mallory"}}]}`,
 	}},
 }

@@ -23,7 +23,6 @@ type agentImporter struct {
 	ledger  importedRecordTracker
 
 	ignoresNamesakes bool // only an id or an email address finds a stored agent
-	createsTeams     bool
 	addsOnly         bool // agents from before the import stay as they are, except that a missing address is added
 }
 
@@ -195,14 +194,24 @@ func (t *agentImporter) planAgent(ctx context.Context, id string, doc cli.Doc, r
 		path := "/v1/agents/" + url.PathEscape(id) + "/presence"
 		result.writes = append(result.writes, httpapi.ImportWrite{Method: http.MethodPut, Path: path, Body: cli.Doc{"status": "available"}})
 	}
-	err = t.planTeams(ctx, &result, r.cells["teams"], existing.Teams)
+	err = t.planTeams(ctx, &result, r, existing.Teams)
 	return result, err
 }
 
-// planTeams adds the agent to the teams in a cell. An import never removes anyone from a team.
-func (t *agentImporter) planTeams(ctx context.Context, result *rowResult, cell string, current []string) (err error) {
+// planTeams adds the agent to the teams in a row, with its share. An import never removes anyone from a team.
+func (t *agentImporter) planTeams(ctx context.Context, result *rowResult, r row, current []string) error {
+	cell := r.cells["teams"]
+	weight, err := parseShare(r.cells["share"])
+	if err != nil {
+		return err
+	}
+	if cell == "" && weight != "" {
+		result.Warnings = append(result.Warnings, newNotice("share_without_team", "", "the share is ignored: name its team in the row"))
+	}
 	if cell != "" && t.index.teams == nil {
-		if t.index.teams, err = t.index.fetchNames(ctx, catalog.Team, func(cli.Doc) {}); err != nil {
+		t.index.teamsByID = map[string]cli.Doc{}
+		keep := func(team cli.Doc) { t.index.teamsByID[textAt(team, "/id")] = team }
+		if t.index.teams, err = t.index.fetchNames(ctx, catalog.Team, keep); err != nil {
 			return err
 		}
 	}
@@ -213,8 +222,8 @@ func (t *agentImporter) planTeams(ctx context.Context, result *rowResult, cell s
 	}
 	for _, name := range names {
 		team, err := resolveUniqueName(t.index.teams, "teams", "team", name)
-		if unknown, ok := errors.AsType[*notice](err); ok && unknown.Code == "unknown_team" && t.createsTeams && idFromName(name) != "" {
-			team, err = t.planNewTeam(result, name), nil
+		if unknown, ok := errors.AsType[*notice](err); ok && unknown.Code == "unknown_team" && t.options.CreateTeams && idFromName(name) != "" {
+			team, err = t.planNewTeam(result, name, r), nil
 		}
 		switch unresolved, isUnresolved := errors.AsType[*notice](err); {
 		case isUnresolved && isOn(t.options.RequireTeams):
@@ -223,8 +232,9 @@ func (t *agentImporter) planTeams(ctx context.Context, result *rowResult, cell s
 			result.Warnings = append(result.Warnings, *unresolved)
 		case !slices.Contains(teams, team):
 			teams = append(teams, team)
-			path := "/v1/teams/" + url.PathEscape(team) + "/members/" + url.PathEscape(result.ID)
-			result.writes = append(result.writes, httpapi.ImportWrite{Method: http.MethodPut, Path: path, Body: cli.Doc{}})
+			t.planMember(result, team, weight)
+		case weight != "" && weight != t.index.findWeight(team, result.ID):
+			t.planMember(result, team, weight)
 		}
 	}
 	if len(teams) > len(current) {

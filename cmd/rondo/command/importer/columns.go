@@ -44,6 +44,7 @@ var (
 		optionalColumn("role", "rolle"), optionalColumn("kind"), optionalColumn("teams", "team"),
 		optionalColumn("languages", "language", "sprachen", "sprache"), optionalColumn("regions", "region", "regionen"),
 		optionalColumn("skills", "skill", "fähigkeiten"), optionalColumn("max open", "capacity", "limit", "kapazität"),
+		optionalColumn("share", "weight", "turns per round", "anteil", "gewicht"),
 	}, nameColumns...)
 
 	contactColumns = append([]sheet.Column{

@@ -29,10 +29,11 @@ prints the results that the real run would.`
 const agentsHelp = `Create agents, or update the fields that the file has columns for.
 
 Columns: id (or login), name (or first name, middle name and last name), email,
-role, kind, teams, languages, regions, skills, max open. A row without an id updates
-the agent with its email address or name. A new agent's id defaults to the part of
-the email address before the @, or else to the name. Agents join the listed teams,
-and leave none. Separate multiple values in a cell with commas or semicolons.
+role, kind, teams, languages, regions, skills, max open, share. A row without an id
+updates the agent with its email address or name. A new agent's id defaults to the
+part of the email address before the @, or else to the name. Agents join the listed
+teams, and leave none. share is their weight there; it defaults to the team's most
+common one. Separate multiple values in a cell with commas or semicolons.
 --map field.NAME=HEADER sets a custom field.
 
 With --invite or --team, missing teams are created and new agents are available.
@@ -98,11 +99,10 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	cmd = importSubcommand(o, s, "agents", "Create or update agents", agentsHelp,
 		func(_ context.Context, index *nameIndex) (rowImporter, error) {
 			agents := &agentImporter{index: index, options: options, addsOnly: addsOnly}
-			if !onboarding.invites && onboarding.team == "" {
-				return agents, nil
+			if onboarding.invites || onboarding.team != "" {
+				agents.options.CreateTeams = options.CreateTeams || !cmd.Flags().Changed("require-teams") || !*options.RequireTeams
+				agents.options.Available = options.Available || !cmd.Flags().Changed("available")
 			}
-			agents.createsTeams = !cmd.Flags().Changed("require-teams") || !*options.RequireTeams
-			agents.options.Available = options.Available || !cmd.Flags().Changed("available")
 			onboarding.agentImporter = agents
 			return &onboarding, nil
 		})
@@ -122,6 +122,7 @@ func agentsCommand(o *cli.Options, s *importSource) *cobra.Command {
 	cmd.Flags().StringVar(&onboarding.team, "team", "", "team for the rows that name none")
 	(*revoked.Exceptions)(&options.RestoreAccess).AddFlag(cmd)
 	cmd.Flags().BoolVar(&options.Available, "available", false, "make new agents available")
+	cmd.Flags().BoolVar(&options.CreateTeams, "create-teams", false, "create the teams that do not exist")
 	options.RequireTeams = cmd.Flags().Bool("require-teams", true, "reject a row with an unknown team, instead of warning")
 	cmd.Flags().BoolVar(&options.KeepLanguages, "keep-languages", false, keepLanguagesHelp)
 	return cmd

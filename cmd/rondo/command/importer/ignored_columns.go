@@ -36,9 +36,6 @@ func (l *columnLayout) checkIgnoredColumn(at int) *notice {
 	case l.isAgentFile && statusLikeHeader.MatchString(name):
 		return new(newNotice("status_ignored", header,
 			"column %q is ignored, so people who have left are imported too; remove their rows", header))
-	case l.isAgentFile && (name == "weight" || name == "gewicht"):
-		return new(newNotice("weight_ignored", header,
-			"column %q is ignored; set weights with rondo team members add TEAM AGENT --weight N", header))
 	case slices.Contains(l.names, column) && l.cellIndexes[column] == nil && ownerLikeHeader.MatchString(name):
 		return new(newNotice("owner_ignored", header,
 			"column %q is ignored, so no %s is imported; read it with --map %s, or confirm with --map %s=",

@@ -29,7 +29,7 @@ func TestIgnoredOwnerColumnIsAWarning(t *testing.T) {
 		{contactColumns, "OwnerId,Notes", "field.crm-owner=OwnerId", 0},
 		{conversationColumns, "Case Owner,Notes", "", 1},
 		{agentColumns, "OwnerId,Notes", "", 0},
-		{agentColumns, "Status,Weight", "", 2},
+		{agentColumns, "Status,Weight", "", 1},
 	} {
 		l, _ := newColumnLayout(c.columns, strings.Fields(c.flag))
 		table, err := sheet.Options{}.Open(strings.NewReader("Name,Email,"+c.headers+"\nKim,kim@example.com,a,b"), l.columns)

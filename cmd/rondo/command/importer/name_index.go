@@ -26,6 +26,7 @@ type nameIndex struct {
 	agents, inboxes, teams idsByName         // inboxes and teams are nil until they are needed
 	byEmail                map[string]string // agent ids by addressKey
 	agentsByID             map[string]person
+	teamsByID              map[string]cli.Doc
 	abilities              map[string]map[string]bool // the values of "language" and "region" that agents have
 
 	companyField string // the contact field that accounts read

@@ -44,7 +44,7 @@ func (t *onboardingImporter) importRow(ctx context.Context, to importTarget, r r
 
 // planNewTeam returns the id of the team for an unknown name. The team is created together with the agent, so a
 // rejected row leaves none behind.
-func (t *agentImporter) planNewTeam(result *rowResult, name string) string {
+func (t *agentImporter) planNewTeam(result *rowResult, name string, r row) string {
 	id := idFromName(name)
 	if slices.Contains(t.index.teams[nameKey(id)], id) || result.newTeams[id] != "" {
 		return id
@@ -54,7 +54,12 @@ func (t *agentImporter) planNewTeam(result *rowResult, name string) string {
 	}
 	result.newTeams[id] = name
 	path := catalog.Team.Path() + "/" + url.PathEscape(id)
-	result.writes = append(result.writes, httpapi.ImportWrite{Method: http.MethodPut, Path: path, Body: cli.Doc{"name": name}})
+	body := cli.Doc{"name": name}
+	if _, hasShares := r.cells["share"]; hasShares {
+		body["rotation"] = cli.Doc{"strategy": "weighted"}
+	}
+	t.index.teamsByID[id] = body
+	result.writes = append(result.writes, httpapi.ImportWrite{Method: http.MethodPut, Path: path, Body: body})
 	return id
 }
 

@@ -39,7 +39,7 @@ func Preview(
 	}
 	var importer rowImporter = &contactImporter{index: index, options: options}
 	if kind == "agents" {
-		importer = &agentImporter{index: index, options: options}
+		importer = &onboardingImporter{agentImporter: &agentImporter{index: index, options: options}}
 	}
 	reading := sheet.Options{
 		Sheet: options.Sheet, PreferredSheet: kind, ChooseFirst: true,

@@ -58,7 +58,7 @@ func allTools() []tool {
 		run: func(c *call) { c.show(report.PrintTurns, "reportTurns", c.args) },
 	}, {
 		name: "response_times",
-		description: "Show how long customers waited in a period for an agent (WAITED) and for the first reply (REPLY), " +
+		description: "Show how long customers waited in a period for an agent and for the first reply, " +
 			"each as median, 95th percentile and maximum, and the service level.",
 		operations: "reportWaiting", inputs: "from to team inbox zone hours compare by",
 		run: showResponseTimes,

@@ -37,8 +37,8 @@ while they were a member, and names the largest cause first.`
 	turnsExamples = `  rondo report turns --from 7d
   rondo report turns --team sales,support --from 2026-12-01 --to 2026-12-31`
 
-	waitingHelp = `Show the time until a conversation was assigned (WAITED) and until the first reply
-(REPLY), as median, 95th percentile and maximum, followed by the median time to
+	waitingHelp = `Show the time until a conversation was assigned and until the first reply,
+each as median, 95th percentile and maximum, followed by the median time to
 later replies and to resolution, and the service level. Customers who are still
 waiting count with their time so far. A second table shows what bots resolved,
 closed unanswered and handed off, and the wait for a person's reply after that.`

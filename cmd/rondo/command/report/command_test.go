@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -42,6 +43,8 @@ const (
 "first_reply":{"median_seconds":null,"p95_seconds":null,"longest_seconds":null},"waiting":2,"unanswered":7},"teams":[],"inboxes":[],"hours":[{"day":"mon","hour":9,"came":7,"waited":{},"first_reply":{}}],"days":[]}`
 )
 
+var padding = regexp.MustCompile(` {2,}`)
+
 func TestReportsAreShown(t *testing.T) {
 	for _, c := range []struct{ args, answer, asked, want string }{
 		{"turns --team sales --from 2026-12-01", sampleTurns, "/v1/reports/turns?from=2026-12-01&team=sales", "ana    3      6.0         -3.0        3 turns fewer"},
@@ -66,7 +69,8 @@ func TestReportsAreShown(t *testing.T) {
 		{"turns -o csv", "ana,Ana\u200f\r\n", "/v1/reports/turns?format=csv", "ana,Ana\u200f\r\n"},
 	} {
 		out, request, err := runCommand(t, c.answer, strings.Fields(c.args)...)
-		if err != nil || request != c.asked || !strings.Contains(out, c.want) {
+		isShown := strings.Contains(padding.ReplaceAllString(out, "  "), padding.ReplaceAllString(c.want, "  "))
+		if err != nil || request != c.asked || !isShown {
 			t.Errorf("%s asked %s, %v:\n%s", c.args, request, err, out)
 		}
 	}

@@ -36,7 +36,8 @@ func showOverview(p *cli.Printer, raw []byte) error {
 		rows = append(rows, toCells(cmp.Or(t.Team, "no team"), t.Waiting, longest, t.Overdue, fmt.Sprintf("%d of %d", t.Available, t.Members),
 			t.Open, load, t.Level, cmp.Or(strings.Join(t.Trouble, ", "), "-")))
 	}
-	return p.Table([]string{"TEAM", "WAITING", "LONGEST", "OVERDUE", "AVAILABLE", "OPEN", "LOAD", "SERVICE LEVEL", "TROUBLE"}, rows)
+	columns := []string{"TEAM", "UNASSIGNED", "LONGEST WAIT", "OVERDUE", "AVAILABLE", "ASSIGNED", "LOAD", "SERVICE LEVEL TODAY", "TROUBLE"}
+	return p.Table(columns, rows)
 }
 
 func showProblems(p *cli.Printer, raw []byte) error {

@@ -43,15 +43,14 @@ type agentWork struct {
 	ByOtherRoutes int `json:"by_other_routes"`
 	PassedOn      int `json:"passed_on"`
 	Kept          int
+	Share         float64
+	Difference    int
 }
 
-var workColumns = []string{"BY TURN", "AS OWNER", "BY HAND", "OTHER", "PASSED ON", "KEPT"}
+var workColumns = []string{"BY TURN", "AS OWNER", "BY HAND", "OTHER", "PASSED ON", "KEPT", "SHARE", "DIFFERENCE"}
 
-func (w agentWork) cells() (cells []cli.Cell) {
-	for _, n := range []int{w.ByTurn, w.AsOwner, w.ByHand, w.ByOtherRoutes, w.PassedOn, w.Kept} {
-		cells = append(cells, cli.Cell{Text: fmt.Sprint(n)})
-	}
-	return cells
+func (w agentWork) cells() []cli.Cell {
+	return toCells(w.ByTurn, w.AsOwner, w.ByHand, w.ByOtherRoutes, w.PassedOn, w.Kept, w.Share, w.Difference)
 }
 
 func showTurnsReport(p *cli.Printer, raw []byte) error {

@@ -106,7 +106,10 @@ func (r waitingTimeReport) show(p *cli.Printer, title, by string) error {
 			}
 		}
 	}
-	columns := []string{"GROUP", "RECEIVED", "WAITED", "95%", "LONGEST", "REPLY", "95%", "LONGEST", "WAITING", "UNANSWERED", "NEXT REPLY", "RESOLVED", "SERVICE LEVEL"}
+	columns := []string{
+		"GROUP", "CONVERSATIONS", "TIME TO ASSIGNMENT", "95%", "LONGEST", "FIRST RESPONSE TIME", "95%", "LONGEST", "WAITING", "UNANSWERED",
+		"NEXT RESPONSE TIME", "RESOLUTION TIME", "SERVICE LEVEL",
+	}
 	if r.All.FirstReply.Within != nil {
 		columns = append(columns, "REPLIED WITHIN")
 	}

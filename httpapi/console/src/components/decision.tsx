@@ -64,12 +64,21 @@ export const describeSkip = ({ agent, reason }: Decision["passed_over"][number])
   reason: t.reason[reason] ?? reason,
 });
 
-function describeSkipped(decision: Decision): string {
+export function describeSkipped(decision: Decision): string {
   const people = decision.passed_over.slice(0, maxNamed).map((passed) => interpolate(t.decision.skippedAgent, describeSkip(passed)));
   const counted = Object.values(decision.passed_over_counts).reduce((sum, n) => sum + n, 0);
   const more = Math.max(decision.passed_over.length, counted) - people.length;
   if (more > 0) people.push(t.decision.skippedMore(more));
   return people.length ? interpolate(t.decision.skipped, { people: t.list(people) }) : "";
+}
+
+/** Turns "language=de;skill=tax>=2" into "Language de, Skill tax ≥ 2". */
+export function describeRequirement(requirement: string) {
+  const kinds: Record<string, string> = t.quotas.requirements.kinds;
+  return requirement
+    .split(";")
+    .map((part) => part.replace(/^(\w+)=/, (_, kind: string) => `${kinds[kind] ?? kind} `).replace(">=", " ≥ "))
+    .join(", ");
 }
 
 /** Replaces the UTC times in a sentence from the API with local times. */

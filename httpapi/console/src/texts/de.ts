@@ -1,4 +1,3 @@
-import type { Event } from "../../client/rondo";
 import { accounts } from "./accounts.de";
 import { cluster } from "./cluster.de";
 import { connect } from "./connect.de";
@@ -13,7 +12,6 @@ import { frame } from "./frame.de";
 import { imports } from "./imports.de";
 import { invitations } from "./invitations.de";
 import { captcha, junk } from "./junk.de";
-import type { SomeLabels } from "./labels";
 import { leads } from "./leads.de";
 import { contacts, details, lists } from "./lists.de";
 import { mailboxes } from "./mailboxes.de";
@@ -27,6 +25,7 @@ import { setAside } from "./setAside.de";
 import { settingsPage } from "./settingsPage.de";
 import { sla } from "./sla.de";
 import { sources } from "./sources.de";
+import { timelineEntries } from "./timeline.de";
 import { warnings } from "./warnings.de";
 import { whatIf } from "./whatIf.de";
 import { workspace } from "./workspace.de";
@@ -174,7 +173,7 @@ export const de: Texts = {
     outside_hours: "außerhalb der Geschäftszeiten",
     rule: "wartet auf Zuweisung durch eine Regel",
     after_hours: "außerhalb der Geschäftszeiten eingegangen, wartet auf Übernahme",
-    declined: "kein Agent hat das Angebot angenommen",
+    declined: "in {team} hat kein Agent das Angebot angenommen",
     no_access: "„Mitglieder verwalten“ oder „Zugriff auf das Postfach“ schließt alle Agenten in {team} aus",
     no_language: "kein Agent in {team} spricht die erforderliche Sprache",
     no_region: "kein Agent in {team} betreut die erforderliche Region",
@@ -323,51 +322,7 @@ export const de: Texts = {
     shared: "Gemeinsame Rotation: Der Agent mit dem größten Rückstand ist an der Reihe",
     skipped: "{agent} wurde übersprungen: {reason}",
     showRotation: "Rotation anzeigen",
-    entry: {
-      "conversation.opened": "Eröffnet.",
-      "message.received": "Der Kunde hat eine Nachricht gesendet.",
-      "message.sent": "{by} hat dem Kunden geschrieben.",
-      "conversation.assigned": "Zugewiesen an {agent}.",
-      "conversation.unassigned": "{by} hat die Zuweisung aufgehoben.",
-      "conversation.requeued": "Die Konversation wurde zurück in die Warteschlange gestellt.",
-      "conversation.closed": "{by} hat die Konversation geschlossen.",
-      "conversation.reopened": "Wieder geöffnet.",
-      "conversation.returned": "Die Konversation ist wieder aktiv.",
-      "conversation.snoozed": "{by} hat die Konversation zurückgestellt.",
-      "conversation.handed_off": "{by} hat die Konversation übergeben.",
-      "conversation.transferred": "{by} hat die Konversation weitergeleitet.",
-      "conversation.tagged": "{by} hat ein Tag hinzugefügt.",
-      "conversation.untagged": "{by} hat ein Tag entfernt.",
-      "conversation.priority_changed": "{by} hat die Priorität geändert.",
-      "conversation.read": "{by} hat die Konversation gelesen.",
-      "conversation.noted": "{by} hat eine Notiz hinzugefügt.",
-      "conversation.moved": "Die Konversation wurde in ein anderes Postfach verschoben.",
-      "conversation.escalated": "Die Konversation wurde eskaliert.",
-      "conversation.reminded": "Eine Erinnerung an die womöglich unbeantwortete Anfrage wurde gesendet.",
-      "conversation.held_alert": "Die Konversation ist seit längerer Zeit nicht zugewiesen.",
-      "conversation.service_level_met": "Die Konversation wurde innerhalb des Service-Level-Ziels beantwortet.",
-      "conversation.service_level_breached": "Die Konversation wurde nicht innerhalb des Service-Level-Ziels beantwortet.",
-      "decision.undone": "{by} hat eine Entscheidung rückgängig gemacht.",
-      "offer.made": "Angeboten an {agent}.",
-      "offer.accepted": "{by} hat das Angebot angenommen.",
-      "offer.declined": "{by} hat das Angebot abgelehnt.",
-      "offer.timed_out": "Das Angebot ist abgelaufen.",
-      "offer.withdrawn": "Das Angebot wurde zurückgezogen.",
-      "assignment.message_due": "Die Zuweisungsnachricht an den Kunden wurde ausgelöst.",
-      "contact.changed": "{by} hat den Kontakt geändert.",
-      "form.submitted": "Der Kunde hat ein Formular gesendet.",
-      "lead.worked": "{by} hat den Lead bearbeitet.",
-      "turn.refunded": "Die Zuweisung wird in der Rotation nicht angerechnet.",
-      "fallback.due": "Kein Agent war verfügbar, daher wurde der Fallback angewendet.",
-    } satisfies SomeLabels<Event["type"]>,
-    selfReportedEntry: { "message.sent": "{by} hat die Konversation als beantwortet markiert." },
-    entryInInbox: {
-      "conversation.opened": "Im Postfach {inbox} eröffnet.",
-      "conversation.moved": "Die Konversation wurde in das Postfach {inbox} verschoben.",
-    } satisfies SomeLabels<Event["type"]>,
-    outcome: { assigned: "Zugewiesen an {agent}.", offered: "Angeboten an {agent}.", unassigned: "Nicht zugewiesen." },
-    why: "Grund: {why}.",
-    outsideTeam: "{agent} gehört nicht zum Team der Konversation und konnte sie deshalb nicht behalten.",
+    entries: timelineEntries,
   },
 
   notice: {

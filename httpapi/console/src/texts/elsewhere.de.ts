@@ -18,10 +18,9 @@ export const elsewhere: typeof english = {
   days: "Tagen",
   never: "Nie",
   closingHint: "Geschlossen werden nur zugewiesene Konversationen, deren Kunde nicht mehr wartet. Der Kundenbetreuer bleibt.",
-  closed: "Nach einer Zeit ohne Aktivität automatisch geschlossen.",
   notMeasured: "Nicht gemessen",
   released:
-    "{agent} ist abgemeldet. Neu verteilte Konversationen: {requeued}. Behalten: {kept}. Kunden mit neuem Betreuer: {owners_changed}.",
+    "{agent} wurde aus dem Dienst genommen. Neu verteilte Konversationen: {requeued}. Behalten: {kept}. Kunden mit neuem Betreuer: {owners_changed}.",
   ruleHours: "Geschäftszeiten beachten",
   ruleHoursHint: "Hält das Postfach Konversationen außerhalb der Geschäftszeiten zurück, wählt die Regel bis zur Öffnung nur das Team.",
   ruleHoursOptions: { respect: "Ja", ignore: "Nein, jederzeit zuweisen" },

@@ -16,7 +16,6 @@ export const elsewhere = {
   days: "days",
   never: "Never",
   closingHint: "Only assigned conversations close, and none whose customer is still waiting. The owner stays.",
-  closed: "Closed automatically after a time without activity.",
   notMeasured: "Not measured",
   released: "{agent} was released. Conversations requeued: {requeued}. Kept: {kept}. Customers who change owner: {owners_changed}.",
   ruleHours: "Respect office hours",

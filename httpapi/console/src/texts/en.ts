@@ -45,6 +45,7 @@ import { setAside } from "./setAside.en";
 import { settingsPage } from "./settingsPage.en";
 import { sla } from "./sla.en";
 import { sources } from "./sources.en";
+import type { TimelineEntries } from "./timeline.de";
 import { warnings } from "./warnings.en";
 import { whatIf } from "./whatIf.en";
 import { workspace } from "./workspace.en";
@@ -331,15 +332,8 @@ export const en = {
     shared: "Shared rotation: the agent furthest behind a fair share goes first",
     skipped: "Skipped {agent}: {reason}",
     showRotation: "Show rotation",
-    /** Timeline entries by event type. Empty in English, because the API provides the sentences. */
-    entry: {} as Labels,
-    /** Replace the entries of `entry` if the inbox is known. */
-    entryInInbox: {} as Labels,
-    selfReportedEntry: {} as Labels,
-    /** `outcome` and `why` follow an entry of `entry` that has a decision. */
-    outcome: { assigned: "Assigned to {agent}.", offered: "Offered to {agent}.", unassigned: "Not assigned." },
-    why: "Reason: {why}.",
-    outsideTeam: "{agent} could not keep it: not a member of its team.",
+    /** English has none, because the API provides the sentences. */
+    entries: null as TimelineEntries | null,
   },
 
   /** Notifications by kind. Each follows the name of a customer or a team. */

@@ -13,6 +13,7 @@ export const fairness: typeof english = {
     `{agent} hat ${Math.abs(n)} ${n < 0 ? "weniger" : "mehr"} behalten als {share}, ${isOnlyCause ? "" : "vor allem "}weil {cause}.`,
   outsideRotation: "{agent} hat nur außerhalb der Rotation Zuweisungen erhalten.",
   leastOpen: "Die Strategie gleicht offene Konversationen aus, nicht die Gesamtzahl.",
+  overridesWeights: "Die Strategie einer Regel setzt die Gewichte des Teams außer Kraft.",
   allCauses: "Alle Ursachen",
   sized: (n, cause) => `${Math.abs(n)} ${n < 0 ? "weniger" : "mehr"}, weil ${cause}.`,
   skipped: (reason) => `die Rotation die Person übersprungen hat (${t.reason[reason] ?? reason})`,

@@ -40,6 +40,7 @@ export const fairness = {
     `{agent} kept ${Math.abs(n)} ${n < 0 ? "fewer" : "more"} than {share}, ${isOnlyCause ? "" : "mainly "}because {cause}.`,
   outsideRotation: "{agent} got work only outside the rotation.",
   leastOpen: "The strategy evens out open conversations, not totals.",
+  overridesWeights: "A rule’s strategy overrides the team’s weights.",
   allCauses: "All causes",
   sized: (n: number, cause: string) => `${Math.abs(n)} ${n < 0 ? "fewer" : "more"} because ${cause}.`,
   skipped: (reason: string) => `they were ${(reasons as Labels)[reason] ?? reason}`,

@@ -41,6 +41,7 @@ export const imports: Texts["imports"] = {
     regions: "Regionen",
     skills: "Skills",
     "max open": "Kapazität",
+    share: "Anteil (Zuweisungen pro Runde)",
     owner: "Betreuer",
     tags: "Tags",
     language: "Sprache",
@@ -53,6 +54,7 @@ export const imports: Texts["imports"] = {
   },
   options: {
     available: "Neue Agenten auf „Verfügbar“ setzen",
+    create_teams: "Noch nicht vorhandene Teams erstellen",
     add_tags: "Vorhandene Tags der Kontakte behalten",
     restore_owners: "Kontakte auch an frühere Betreuer zurückgeben",
     keep_languages: "Sprachen unverändert statt als Kürzel speichern",
@@ -91,7 +93,11 @@ export const imports: Texts["imports"] = {
     too_large: "Die Datei hat mehr als 50.000 Zeilen oder 1.000 Spalten oder ist entpackt zu groß. Teilen Sie sie auf.",
     extra_cells: "Zeile {value} hat mehr Zellen als Spaltennamen. Setzen Sie Werte mit Komma oder Semikolon in Anführungszeichen.",
     status_ignored: "Die Spalte „{value}“ wird nicht importiert. Entfernen Sie zuerst die Zeilen ausgeschiedener Personen.",
-    weight_ignored: "Die Spalte „{value}“ wird nicht importiert. Legen Sie Gewichte in den Einstellungen des Teams fest.",
+    invalid_share:
+      "Der Anteil „{value}“ ist keine ganze Zahl von 1 bis 100. Verwenden Sie etwa 2 für einen vollen und 1 für einen halben Anteil.",
+    share_without_team: "Der Anteil wird nicht importiert, weil die Zeile kein Team nennt.",
+    share_not_weighted: "Das Team {value} verwendet noch keine Anteile. Wählen Sie in seinen Einstellungen „Gewichtetes Round Robin“.",
+    creates_team: "Neue Teams werden erstellt, etwa {value}.",
     formula_error: "„{value}“ ist ein Formelfehler. Korrigieren Sie die Zelle.",
     totals_row: "Dies ist eine Summenzeile.",
     ambiguous_name: "Mehrere Agenten oder Teams heißen „{value}“. Verwenden Sie eine E-Mail-Adresse oder eine ID.",

@@ -32,7 +32,9 @@ export const timeOff: Texts["timeOff"] = {
   last: "Letzter Tag",
   deputy: "Vertretung",
   noDeputy: "Keine Vertretung",
-  deputyHint: "Übernimmt die eigenen Kunden dieses Agenten. Alle anderen Konversationen teilt sich das Team.",
+  deputyHint:
+    "Übernimmt die Kunden, die direkt an diesen Agenten als Kundenbetreuer oder letzten Bearbeiter gingen. Alle anderen teilt sich das Team.",
+  deputyAway: "{agent} ist in diesem ganzen Zeitraum ebenfalls abwesend. Wählen Sie eine andere Vertretung.",
   reason: "Grund (optional)",
   reasonHint: "Nur für den Agenten, die Teamleitung und Admins sichtbar.",
   zone: "Zeitzone",

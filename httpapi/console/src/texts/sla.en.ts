@@ -106,7 +106,7 @@ export const sla = {
     bots: {
       title: "Bots",
       resolved: "Resolved",
-      closed_unanswered: "Closed without an answer",
+      closed_unanswered: "Closed unanswered",
       handed_off: "Handed off",
       wait: "Wait after handoff (median)",
     },

@@ -65,3 +65,6 @@ const dayMonthAndYear = createFormatter({ day: "numeric", month: "short", year: 
 
 /** Formats a date such as 2026-12-24 for a field. The month is a word, so that day and month cannot be confused. */
 export const formatTypedDate = (day: string) => (day ? dayMonthAndYear(new Date(`${day}T12:00:00Z`)) : "");
+
+/** Adds days to a date such as 2026-12-24. */
+export const addDays = (date: string, days: number) => new Date(Date.parse(date) + days * 86_400_000).toISOString().slice(0, 10);

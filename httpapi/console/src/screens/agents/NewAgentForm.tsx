@@ -5,7 +5,6 @@ import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { teams } from "../../data/directory";
-import { newMemberBody } from "../../data/membership";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { parsePeople } from "../onboarding/parsePeople";
@@ -26,8 +25,7 @@ export function NewAgentForm() {
     // The agent exists now, so a failure below is a toast, and their page has the controls to try again.
     // The status comes first, because an empty team warns of a first member who is unavailable.
     if (available) await runAction("PUT /v1/agents/{id}/presence", { path: { id }, body: { status: "available" } });
-    for (const team of selected)
-      await runAction("PUT /v1/teams/{id}/members/{agent}", { path: { id: team, agent: id }, body: newMemberBody(team) });
+    for (const team of selected) await runAction("PUT /v1/teams/{id}/members/{agent}", { path: { id: team, agent: id }, body: {} });
     location.hash = routeUrl("people", id);
   };
   return (

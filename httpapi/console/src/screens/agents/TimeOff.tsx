@@ -18,7 +18,7 @@ import { storedDraft } from "../../data/textDraft";
 import { writeRequest } from "../../data/writeRequest";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
-import { formatClockTime, formatShortDate } from "../../texts/times";
+import { addDays, formatClockTime, formatShortDate } from "../../texts/times";
 import { toInstant } from "../schedules/duties";
 
 type Absence = Pick<PresencePlan, "status" | "from" | "until" | "deputy" | "reason">;
@@ -27,8 +27,6 @@ const pollIntervalMs = 10_000;
 
 /** Days off are days in the agent's time zone, if Rondo knows it. */
 const zoneOf = ({ presence }: Agent) => presence.zone ?? userTimeZone;
-
-const addDays = (day: string, days: number) => new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 10);
 
 const dayOf = (time: string | number, timeZone: string) => new Date(time).toLocaleDateString("sv-SE", { timeZone });
 
@@ -130,6 +128,17 @@ export function TimeOff({ agent }: { agent: Agent }) {
   );
 }
 
+/** Whether one of an agent's absences covers all days of a period. */
+function isAwayThroughout(agent: Agent | undefined, { first, last, zone }: { first: string; last: string; zone: string }): boolean {
+  if (!agent) return false;
+  const { presence } = agent;
+  const current = presence.status === "away" || presence.indefinite ? [{ from: presence.since, until: presence.until }] : [];
+  const planned = plansOf(presence).filter(({ status }) => status !== "available");
+  return [...current, ...planned, ...(presence.calendar_absences ?? [])].some(
+    ({ from, until }) => dayOf(Date.parse(from), zone) <= first && (!until || (last !== "" && lastDayOf(until, zone) >= last)),
+  );
+}
+
 function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Absence | undefined; onClose: () => void }) {
   const texts = t.timeOff;
   const [initial] = useState({
@@ -208,6 +217,9 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
           ))}
         </select>
         <span class="small dim">{texts.deputyHint}</span>
+        {isAwayThroughout(agents.value.get(form.deputy), form) && (
+          <span class="small late">{interpolate(texts.deputyAway, { agent: agentName(form.deputy) })}</span>
+        )}
       </label>
       <label>
         {texts.reason}

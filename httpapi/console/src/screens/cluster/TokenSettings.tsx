@@ -27,7 +27,7 @@ function toForm({ name, role, permissions = [], acts_for_others, inboxes, teams,
     acts_for_others,
     inboxes,
     teams,
-    expires: expires_at?.slice(0, 10) ?? "",
+    expires: expires_at ? new Date(expires_at).toLocaleDateString("en-CA") : "",
   };
 }
 

@@ -17,6 +17,7 @@ export function ImportSettings(props: Props) {
   const { columns: _, ...withoutColumns } = request;
   const hasColumn = (...fields: string[]) => preview.columns.some(({ field }) => fields.includes(field));
   const keepsRemoval = preview.rows.some((row) => row.warnings?.some(({ code }) => code === "access_kept"));
+  const lacksTeam = preview.rows.some(({ reason }) => reason?.code === "unknown_team");
   const checkbox = (option: keyof typeof t.imports.options, byDefault = false) => (
     <label class="row">
       <input
@@ -40,6 +41,7 @@ export function ImportSettings(props: Props) {
       )}
       {(request.sheet ?? preview.sheet) === preview.sheet && <ColumnMapping {...props} />}
       {kind === "agents" && checkbox("available")}
+      {(request.create_teams || lacksTeam) && checkbox("create_teams")}
       {(request.restore_access || keepsRemoval) && (
         <label class="row">
           <input

@@ -100,7 +100,7 @@ function QueueRow({ row, isFull }: { row: Conversation; isFull: boolean }) {
       <td class="roomy soft">{describeWaitReason(row, isFull)}</td>
       <td class="roomy soft">{row.inbox ? inboxName(row.inbox) : t.sla.queue.lead}</td>
       <td class="number">
-        <ElapsedTime at={row.assignment.since} />
+        <ElapsedTime at={row.waiting_since ?? row.assignment.since} />
       </td>
       <td class="number roomy soft">
         {estimate === null ? "–" : interpolate(t.sla.queue.approximately, { time: formatDuration(estimate * 1000) })}

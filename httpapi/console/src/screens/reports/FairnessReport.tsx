@@ -112,7 +112,7 @@ const toTable = (agents: AgentTurns[]) => [
     row.name,
     row.turns,
     row.fair_share,
-    row.difference,
+    row.work.difference,
     [summarizeShare(row), ...listRemarks(row)].join(" "),
     ...workFigures.map((key) => row.work[key]),
     row.work.kept,
@@ -121,6 +121,7 @@ const toTable = (agents: AgentTurns[]) => [
 ];
 
 const listRemarks = (agentTurns: AgentTurns) => [
+  ...(agentTurns.work.overrides_weights ? [texts.overridesWeights] : []),
   ...(agentTurns.actions.length > 0 ? [listOwnActions(agentTurns)] : []),
   ...(agentTurns.as_account_owner > 0 ? [interpolate(t.accounts.asOwner, { n: t.reports.number(agentTurns.as_account_owner) })] : []),
 ];

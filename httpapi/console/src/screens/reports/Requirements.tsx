@@ -1,15 +1,9 @@
 import type { TurnsReport } from "../../../client/rondo";
+import { describeRequirement } from "../../components/decision";
 import { useFirstRows } from "../../components/useFirstRows";
 import { t } from "../../texts";
 
-/** Turns "language=de;skill=tax>=2" into "Language de, Skill tax ≥ 2". */
-function describeRequirement(requirement: string) {
-  const kinds: Record<string, string> = t.quotas.requirements.kinds;
-  return requirement
-    .split(";")
-    .map((part) => part.replace(/^(\w+)=/, (_, kind: string) => `${kinds[kind] ?? kind} `).replace(">=", " ≥ "))
-    .join(", ");
-}
+const figures = ["turns", "queued", "skipped"] as const;
 
 /** Shows which languages, regions and skills were required, and how often skills were relaxed. */
 export function Requirements({ report: { requirements, relaxed, relaxations } }: { report: TurnsReport }) {
@@ -23,9 +17,10 @@ export function Requirements({ report: { requirements, relaxed, relaxations } }:
       <table>
         <thead>
           <tr>
-            {[texts.requirement, texts.turns, texts.queued, texts.skipped].map((name) => (
-              <th key={name} scope="col">
-                {name}
+            <th scope="col">{texts.requirement}</th>
+            {figures.map((key) => (
+              <th key={key} scope="col" class="work-figure">
+                {texts[key]}
               </th>
             ))}
           </tr>
@@ -34,9 +29,11 @@ export function Requirements({ report: { requirements, relaxed, relaxations } }:
           {first.map((requirementTurns) => (
             <tr key={requirementTurns.requirement}>
               <td>{describeRequirement(requirementTurns.requirement)}</td>
-              <td>{t.reports.number(requirementTurns.turns)}</td>
-              <td>{t.reports.number(requirementTurns.queued)}</td>
-              <td>{t.reports.number(requirementTurns.skipped)}</td>
+              {figures.map((key) => (
+                <td key={key} class="work-figure" data-label={texts[key]}>
+                  {t.reports.number(requirementTurns[key])}
+                </td>
+              ))}
             </tr>
           ))}
         </tbody>

@@ -9,7 +9,7 @@ import { interpolate, t } from "../../texts";
 import { type Body, toRuleBody } from "./body";
 import { rules } from "./data";
 import { latestTest, RuleDifference } from "./RuleDifference";
-import { describeRulePart, describeStep, stepAt } from "./sentence";
+import { describeComparedValue, describeRulePart, describeStep, stepAt } from "./sentence";
 import { texts } from "./texts";
 
 interface Props {
@@ -121,6 +121,12 @@ function DryRunSummary({ result, body }: { result: DryRunResult[]; body: Body })
   );
 }
 
+/** Says what a conversation had instead. The heading explains a missed trigger, and the API describes other values only in English. */
+function describeFound({ values, pointer, because }: DryRunResult): string {
+  if (values) return values.map(describeComparedValue).join("; ");
+  return t.language === "en" && pointer?.startsWith("/when") ? (because ?? "") : "";
+}
+
 /** Groups conversations by result and links to their timelines. Values that differ within a group are shown per conversation. */
 function ResultGroups({ result, by }: { result: DryRunResult[]; by: (triedConversation: DryRunResult) => string }) {
   const groups = new Map<string, DryRunResult[]>();
@@ -129,18 +135,18 @@ function ResultGroups({ result, by }: { result: DryRunResult[]; by: (triedConver
   return (
     <ul class="rule-tried">
       {[...groups].map(([text, those]) => {
-        const differ = new Set(those.map((triedConversation) => triedConversation.because)).size > 1;
+        const differ = new Set(those.map(describeFound)).size > 1;
         return (
           <li key={text}>
             <p>
               {those.length} × {text}
             </p>
-            {!differ && <p class="small">{those[0]?.because}</p>}
+            {!differ && <p class="small">{those[0] && describeFound(those[0])}</p>}
             <ul class={differ ? "" : "rule-names"}>
               {those.map((triedConversation) => (
                 <li key={triedConversation.conversation}>
                   <CustomerLink conversation={triedConversation.conversation} />{" "}
-                  {differ && <span class="small dim">{triedConversation.because}</span>}
+                  {differ && <span class="small dim">{describeFound(triedConversation)}</span>}
                 </li>
               ))}
             </ul>

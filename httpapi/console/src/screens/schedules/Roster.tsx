@@ -5,6 +5,7 @@ import { clusterNow } from "../../data/clock";
 import { agentName } from "../../data/directory";
 import { type ReadFreshness, useLive } from "../../data/live";
 import { t } from "../../texts";
+import { addDays } from "../../texts/times";
 import { formatDate } from "./dayName";
 import { toInstant } from "./duties";
 
@@ -56,8 +57,6 @@ export function Roster({ schedule }: { schedule: Schedule }) {
     </section>
   );
 }
-
-const addDays = (date: string, days: number) => new Date(Date.parse(date) + days * 86_400_000).toISOString().slice(0, 10);
 
 /** Fetches the stints of the seven dates from first on. The node applies covers and rotations. */
 async function fetchWeekPeriods(schedule: Schedule, first: string, freshness: ReadFreshness): Promise<ShiftPeriod[]> {

@@ -9,6 +9,7 @@ import { api } from "../../data/api";
 import { type Draft, formatError } from "../../data/draft";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
+import { addDays } from "../../texts/times";
 import { formatDate } from "./dayName";
 import { exceptionsNotReplacedBy } from "./duties";
 import type { ScheduleForm } from "./form";
@@ -75,6 +76,7 @@ function describeCover({ agents, shift }: ScheduleException) {
 /** Adds an exception: closed, different hours, or shift cover. */
 function AddException({ shifts, add }: { shifts: string[]; add: (days: ScheduleException[]) => void }) {
   const [date, setDate] = useState("");
+  const [lastDate, setLastDate] = useState("");
   const [name, setName] = useState("");
   const [spans, setSpans] = useState<TimeRange[]>([]);
   const [instead, setInstead] = useState<Participant[]>([]);
@@ -84,6 +86,7 @@ function AddException({ shifts, add }: { shifts: string[]; add: (days: ScheduleE
     setInstead([]);
     setShift("");
     setDate("");
+    setLastDate("");
     setName("");
     setSpans([]);
   };
@@ -92,12 +95,13 @@ function AddException({ shifts, add }: { shifts: string[]; add: (days: ScheduleE
     const fields = [...(nameField.current?.closest(".add")?.querySelectorAll(".entry-field") ?? [])];
     if (fields.some(focusBlocker) || !date) return;
     const covered = instead.length > 0 && { agents: instead, ...(shift && { shift }) };
-    const more = { date, ...(name.trim() && { name: name.trim() }), ...covered };
-    add(
-      spans.length
-        ? spans.map(([from, to]) => ({ ...more, closed: false, from: formatMinutes(from), to: formatMinutes(to) }))
-        : [{ ...more, closed: !covered }],
-    );
+    const more = { ...(name.trim() && { name: name.trim() }), ...covered };
+    const eachDay = spans.length
+      ? spans.map(([from, to]) => ({ ...more, closed: false, from: formatMinutes(from), to: formatMinutes(to) }))
+      : [{ ...more, closed: !covered }];
+    const dates = [date];
+    while ((dates.at(-1) ?? "") < lastDate) dates.push(addDays(date, dates.length));
+    add(dates.flatMap((day) => eachDay.map((row) => ({ date: day, ...row }))));
     clear();
   };
   const enter = (event: KeyboardEvent) => event.key === "Enter" && (event.target as Element).matches("input:not(dialog *)") && submit();
@@ -107,6 +111,11 @@ function AddException({ shifts, add }: { shifts: string[]; add: (days: ScheduleE
       <InlineLabel name={t.schedules.date}>
         <DateField value={date} onChange={setDate} />
       </InlineLabel>
+      {date && (
+        <InlineLabel name={t.timeOff.last}>
+          <DateField min={date} max={addDays(date, 365)} value={lastDate} onChange={setLastDate} />
+        </InlineLabel>
+      )}
       <label>
         {t.schedules.why}
         <input ref={nameField} type="text" maxLength={60} value={name} onInput={(event) => setName(event.currentTarget.value)} />

@@ -54,17 +54,7 @@ export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
         <WeeklyHoursSummary form={form} />
         <BrushPicker draft={draft} selected={brush} onSelect={setBrush} />
         {selected && brush !== undefined && (
-          <ShiftFields
-            key={brush}
-            shift={selected}
-            fieldErrors={draft.fieldErrors}
-            at={brush}
-            onChange={(change) => set({ shifts: form.shifts.map((shift, index) => (index === brush ? { ...shift, ...change } : shift)) })}
-            remove={() => {
-              setBrush(undefined);
-              set({ shifts: form.shifts.filter((_, index) => index !== brush) });
-            }}
-          />
+          <ShiftFields key={brush} draft={draft} shift={selected} at={brush} onRemove={() => setBrush(undefined)} />
         )}
         <WeekGrid draft={draft} brush={selected ? brush : undefined} editable={canEdit} />
         <ScheduleExceptions draft={draft} schedule={schedule} />

@@ -1,9 +1,11 @@
+import { useRef } from "preact/hooks";
 import { InlineLabel, Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { ParticipantPicker, toggleParticipant } from "../../components/ParticipantPicker";
+import type { Draft } from "../../data/draft";
 import { interpolate, t } from "../../texts";
 import { dayName } from "./dayName";
-import type { ShiftRow } from "./form";
+import type { ScheduleForm, ShiftRow } from "./form";
 import { HoursField } from "./HoursField";
 import { days, formatMinutes, toTimeRange } from "./week";
 
@@ -11,13 +13,29 @@ interface Props {
   shift: ShiftRow;
   /** The index of the shift. */
   at: number;
-  fieldErrors: Record<string, string>;
-  onChange: (change: Partial<ShiftRow>) => void;
-  remove: () => void;
+  draft: Draft<ScheduleForm>;
+  onRemove: () => void;
 }
 
-/** The form fields of a shift. A shift has the same hours on all its days. */
-export function ShiftFields({ shift, at, fieldErrors, onChange, remove }: Props) {
+/** The form fields of a shift. A shift has the same hours on all its days. Its covers follow its name, and go with it. */
+export function ShiftFields({ shift, at, draft: { form, set, fieldErrors }, onRemove }: Props) {
+  const others = form.shifts.filter((_, index) => index !== at);
+  const identifiesShift = (name: string) => name !== "" && !others.some((other) => other.name === name);
+  // While it is typed, the name can be empty or that of another shift. The covers then keep the last one that was neither.
+  const nameInCovers = useRef(shift.name);
+  if (identifiesShift(shift.name)) nameInCovers.current = shift.name;
+  const onChange = (change: Partial<ShiftRow>) => {
+    const changed = { ...shift, ...change };
+    const follows = (name: unknown) => name === nameInCovers.current && identifiesShift(changed.name);
+    const exceptions = form.exceptions.map((row) => (follows(row.shift) ? { ...row, shift: changed.name } : row));
+    set({ shifts: form.shifts.with(at, changed), exceptions });
+  };
+  const remove = () => {
+    const isOwnCover = (row: ScheduleForm["exceptions"][number]) =>
+      others.length ? row.shift === nameInCovers.current : row.agents?.length;
+    onRemove();
+    set({ shifts: others, exceptions: form.exceptions.filter((row) => !isOwnCover(row)) });
+  };
   const error = Object.entries(fieldErrors).filter(([pointer]) => pointer.startsWith(`/shifts/${at}`));
   return (
     <div class="shift">

@@ -7,9 +7,9 @@ import { dayName, formatDate } from "./dayName";
 import type { ScheduleForm, ShiftRow } from "./form";
 import { days, formatRanges, toTimeRange } from "./week";
 
-function describeException({ name, date, closed, from, to }: ScheduleException): string {
+function describeException({ name, date, closed, from, to, shift }: ScheduleException): string {
   const hours = closed ? t.schedules.closed : from && `${from}–${to}`;
-  return [name, formatDate(date ?? ""), hours].filter(Boolean).join(", ");
+  return [name, formatDate(date ?? ""), hours, shift].filter(Boolean).join(", ");
 }
 
 function describeShift(shift: ShiftRow): string {

@@ -35,7 +35,7 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
     );
   });
   const shares = sharesOf(form);
-  const newWeight = form.strategy === "weighted" ? commonestWeight(form.members) : 1;
+  const newWeight = commonestWeight(form.members);
   return (
     <>
       <ol class="rows members" ref={order.list}>

@@ -1,22 +1,22 @@
 import { useRef } from "preact/hooks";
 import type { Decision, Conversation as Row, Story, StoryMoment } from "../../../client/rondo";
 import { DecisionDiagram } from "../../components/DecisionDiagram";
-import { DecisionDot, explainDecision, withLocalTimes } from "../../components/decision";
+import { DecisionDot, withLocalTimes } from "../../components/decision";
 import { Timestamp } from "../../components/time";
 import { api } from "../../data/api";
 import { clusterNow } from "../../data/clock";
 import { customerName } from "../../data/customers";
-import { actorName, agentName, inboxName } from "../../data/directory";
 import { isTransient, useLive } from "../../data/live";
 import { onlyContacts } from "../../data/topics";
 import { canUndoDecision, undoDecision } from "../../data/undo";
-import { interpolate, isolateBidi, t } from "../../texts";
+import { isolateBidi, t } from "../../texts";
 import { Assignee } from "./Assignee";
 import { ConversationActions } from "./ConversationActions";
 import { DetailsPanel } from "./DetailsPanel";
 import { LazyMissedRules } from "./LazyMissedRules";
 import { Request } from "./Request";
 import { describeState } from "./state";
+import { translateEntry } from "./translateEntry";
 import { useMarkRead } from "./useMarkRead";
 
 /**
@@ -107,40 +107,13 @@ const withCustomerName = (sentence: string, id: string) =>
     .replaceAll(`Conversation ${id}`, () => isolateBidi(customerName(id)))
     .replaceAll(`conversation ${id}`, () => isolateBidi(customerName(id)));
 
-/** A timeline entry. The API provides English sentences; other languages use `timeline.entry`. */
+/** A timeline entry. The API provides the English sentence, and the facts for other languages. */
 function TimelineEntry({ entry, conversation }: { entry: StoryMoment; conversation: string }) {
-  const inbox = inboxName(entry.decision?.inbox);
-  const template =
-    (entry.event === "conversation.closed" && entry.actor === "system:inactivity" && t.elsewhere.closed) ||
-    (entry.self_reported && t.timeline.selfReportedEntry[entry.event]) ||
-    (inbox && t.timeline.entryInInbox[entry.event]) ||
-    t.timeline.entry[entry.event];
-  if (!template)
-    return (
-      <>
-        <p>{withCustomerName(withLocalTimes(entry.sentence_without_misses ?? entry.sentence), conversation)}</p>
-        {entry.sentence_without_misses && <LazyMissedRules entry={entry} />}
-      </>
-    );
-  const { decision } = entry;
-  const agent = agentName(decision?.offered_to ?? decision?.assignee);
-  const sentence = [template, decision && !template.includes("{agent}") && describeOutcome(decision)].filter(Boolean).join(" ");
-  const why = decision && entry.event !== "conversation.unassigned" && explainDecision(decision);
+  const translated = translateEntry(entry);
   return (
     <>
-      <p>
-        {interpolate(sentence, { by: actorName(entry.actor), agent, inbox })}{" "}
-        {entry.assignee_outside_team && `${interpolate(t.timeline.outsideTeam, { agent: agentName(decision?.previous_assignee) })} `}
-        {why && <span class="soft">{interpolate(t.timeline.why, { why })}</span>}
-      </p>
-      {entry.missed_rules && <LazyMissedRules entry={entry} />}
+      <p>{translated ?? withCustomerName(withLocalTimes(entry.sentence_without_misses ?? entry.sentence), conversation)}</p>
+      {entry.sentence_without_misses && <LazyMissedRules entry={entry} />}
     </>
   );
-}
-
-/** Returns the text for the result of a decision that an event triggered. */
-function describeOutcome(decision: Decision): string {
-  if (decision.offered_to) return t.timeline.outcome.offered;
-  if (decision.assignee) return t.timeline.outcome.assigned;
-  return decision.kind === "unassign" ? "" : t.timeline.outcome.unassigned;
 }
