@@ -82,7 +82,7 @@ func (tx *Tx) isBehindDeferredWork(team store.TeamHandle, c *store.Conversation,
 		return false
 	}
 	stored, _ := tx.Conversations.Get(c.Handle)
-	isBehindReservation := stored.LoadKey().Agent != agent && tx.isBehindDeferredReservation(c, agent)
+	isBehindReservation := stored.LoadKey().Agent != agent && tx.isBehindDeferredReservation(team, c, agent)
 	return isBehindReservation || tx.firstHeldBackConversation(team, c, agent) != 0
 }
 

@@ -66,6 +66,9 @@ func (tx *Tx) endDrainingOf(team store.Team, agent store.AgentHandle) {
 	m.Draining, m.Allowance, m.AllowanceMs = false, 0, 0
 	if m.Verdict == rotation.DrainAllowance {
 		m.Verdict = rotation.Eligible
+		if servesLongestWaiting(tx.State) {
+			tx.scheduleEscalationRetries(agent)
+		}
 	}
 	tx.Members.Put(m)
 }
@@ -174,12 +177,28 @@ func (tx *Tx) assignReservedInOrder(c *store.Conversation, agent store.AgentHand
 func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	was := tx.routing
 	tx.routing = c.Handle
-	for tx.firstHeldBackConversation(team, c, agent) != 0 && tx.spendBudgetStep() {
-		tx.serveHeldBackConversation(team, c, agent, store.QueueResumed)
+	for {
+		named := tx.firstNamedNeedingSlot(team, c, agent)
+		if named.conversation == nil && tx.firstHeldBackConversation(team, c, agent) == 0 || !tx.spendBudgetStep() {
+			break
+		}
+		if named.conversation != nil {
+			tx.serveInOrder(named, store.QueueResumed)
+		} else {
+			tx.serveHeldBackConversation(team, c, agent, store.QueueResumed)
+		}
 		served = true
 	}
 	tx.routing = was
 	return served
+}
+
+// firstNamedNeedingSlot returns the first conversation that waits for the agent by name, and could lose a slot if they got c.
+func (tx *Tx) firstNamedNeedingSlot(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) match {
+	if tx.HasNoCapacityLimits() || c.ClosesOnAssignment() || !servesLongestWaiting(tx.State) {
+		return match{}
+	}
+	return tx.firstNamedFor(claimantOf(c, team, agent))
 }
 
 // yieldToHeldBackIfEnabled is yieldToHeldBack for the routes that need feature.AllRoutesYieldToQueue:
@@ -242,7 +261,8 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 			continue
 		}
 		search := queueLineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
-			return (at.Inbox == 0 || at.Inbox == row.Inbox) && isBlockedOnlyByDrain(tx.State, m, row)
+			needsSlot := (at.Inbox == 0 || at.Inbox == row.Inbox) && !row.IsPassedOverBy(at.Agent)
+			return needsSlot && isBlockedOnlyByDrain(tx.State, m, row)
 		}}
 		if tx.Has(feature.StrictQueueOrder) {
 			search.before = queueKeyOf(c)

@@ -237,6 +237,9 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if (matchesMoreLanguages || activates(feature.RegionSpellings)) && tx.Agents.Len() > 0 {
 		tx.settleNewMatches()
 	}
+	if activates(feature.LongestWaitingFirst) {
+		tx.migrateNamedWaits()
+	}
 	if activates(feature.OwnersServeInbox) {
 		for _, class := range reservationClasses(tx.State) {
 			tx.markReservationClass(class)

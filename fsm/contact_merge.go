@@ -98,6 +98,7 @@ func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 		other, _ = tx.Conversations.LatestInInbox(into.Handle, 0) // the newest, if an old merge has left several
 	}
 	row.Contact, row.Revision = into.Handle, tx.Seq
+	updateQueuedOwner(tx.State, &row)
 	tx.Conversations.Put(row)
 	if tx.Has(feature.MergeClosesDuplicateLead) && row.Lead && row.Status != store.StatusClosed && asked {
 		duplicate := lessAdvancedLead(row, other)

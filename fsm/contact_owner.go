@@ -22,7 +22,7 @@ type PutContactOwner struct {
 	// What happens to the contact's open and snoozed conversations if this request
 	// changes the owner. With `all` (the default) they go to the new owner, except those that a
 	// person assigned or unassigned individually; if the owner is removed, they are requeued. With
-	// `none` they stay where they are. The value applies to this request only and is neither
+	// `none` they stay where they are, although a queued one still goes to the owner once they are free. The value applies to this request only and is neither
 	// stored nor returned. It can also be given as a query parameter.
 	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty"`
 
@@ -288,8 +288,10 @@ func (tx *Tx) setOwnerByAssignment(contact store.Contact, owner store.AgentHandl
 	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}, contact.Revision)
 	contact.OwnedSeq = ownershipStartSeq(tx.State, store.Contact{Owner: owner}, contact)
 	contact.OwnerByAgent = contact.OwnerByAgent && contact.Owner == owner
+	old := contact
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)
+	tx.refreshQueuedOwnersOf(store.ContactChange{Old: &old, New: &contact})
 	tx.emit(store.Record{Event: store.ContactChanged, Contact: contact.Handle}, nil)
 	tx.legacyReviewReservationsOf(contact.Handle)
 }
@@ -307,10 +309,30 @@ const (
 // changed. A command must call it last, because its decisions get their own sequence numbers.
 func (tx *Tx) cascadeOwnerChange(row, old store.Contact) {
 	if row.Owner != old.Owner && old.Handle != 0 {
+		if row.Owner != 0 && tx.Has(feature.OwnersGetWaitingLeads) {
+			tx.moveWaitingToOwner(ownerChangeJob(row.Handle, old.Owner))
+		}
 		if tx.Has(feature.Settling) {
 			tx.finishUnitOfWork() // what waited for the previous owner is routed, and not handed to an absent new one
 		}
 		tx.runJobNow(ownerChangeJob(row.Handle, old.Owner))
+	}
+}
+
+// moveWaitingToOwner does the job's work for the contact's unassigned leads and queued conversations, before routing sees them. The
+// rotation would otherwise take a lead from an absent new owner, and with it the contact.
+func (tx *Tx) moveWaitingToOwner(job store.Job) {
+	job.StartedMs = tx.NowMs
+	for _, handle := range liveConversationsOf(tx.State, job.Contact) {
+		c, _ := tx.Conversations.Get(handle)
+		isWaiting := c.Lead && c.CurrentAssignee() == 0 || c.Assignment.State == store.StateWaiting
+		if isWaiting && c.Status == store.StatusOpen && (c.ClosesOnAssignment() || tx.spendBudgetStep()) {
+			tx.runOutsideCommand(func() {
+				tx.Seq++
+				tx.triggerOverride = job.Trigger
+				tx.moveToOwnerForJob(job, c)
+			})
+		}
 	}
 }
 

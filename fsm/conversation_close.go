@@ -33,6 +33,7 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 		defer tx.startWrapUp(team, row.Assignment.Assignee) // its event follows that of the close
 	}
 	row.Status, row.ClosedMs, row.Revision, row.TakenFrom = store.StatusClosed, tx.NowMs, tx.Seq, 0
+	row.IsPutBackInPlace = false
 	if unassign {
 		tx.unassignOnClose(&row)
 		return tx.conversationResult(false), nil
@@ -202,7 +203,7 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 		row.Assignment, row.OfferedTo = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
 	if row.Assignment.ReservedFor != 0 {
-		row.Assignment.QueueSeq, row.Assignment.Company = 0, "" // it loses its position, like a queued one
+		row.Assignment.QueueSeq, row.Assignment.Company = 0, nil // it loses its position, like a queued one
 	}
 	row.Status, row.UntilMs, row.NoWakeOnMessage, row.Revision = store.StatusSnoozed, untilMs, noWakeOnMessage, tx.Seq
 	tx.Timers.Put(row.WakeTimer())

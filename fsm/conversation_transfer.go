@@ -262,7 +262,8 @@ func (c RemoveFromTeam) target(s *store.State) Target { return conversationTarge
 
 // RequeueConversation returns an assigned or held conversation to the rotation. The next
 // assignment uses a turn, and goes to the previous assignee only if no one else is eligible.
-// An ownership that came with a lead moves to its next assignee.
+// An ownership that came with a lead moves to its next assignee. If a supervisor, an admin or a program
+// requeues a customer who is owed a reply, the customer keeps their place in the queue.
 type RequeueConversation struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -324,6 +325,7 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	c.update().applyTo(tx.State, &row)
 	tx.callerReason = string(c.Reason)
 	tx.reassigned = row.Handle
+	row.IsPutBackInPlace = tx.keepsPlaceOnRequeue(&row)
 	tx.requeue(&row, store.ConversationRequeued)
 	result := tx.conversationResult(false)
 	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)

@@ -10,7 +10,8 @@ import (
 
 // UndoDecision undoes the latest decision about a conversation, within 24 hours. It restores the
 // previous assignee or state, and refunds the turn if one was used. Undoing a conversation's
-// first automatic assignment puts it on hold, because it had no earlier assignee.
+// first automatic assignment puts it on hold, because it had no earlier assignee. One that came from
+// the queue returns to its place there, unless it would go straight back to the same agent.
 type UndoDecision struct {
 	// The id of the decision, such as `1042.0`.
 	Decision string `json:"decision" cbor:"1,keyasint"`
@@ -112,6 +113,10 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	} else if was.State != store.StateNone && tx.Has(feature.PendingFollowsBot) {
 		c.Status = store.StatusOpen // the decision may have given it back to the bot
 	}
+	staysOutOfQueue := false
+	if was.State == store.StateWaiting && now.Assignee != 0 {
+		staysOutOfQueue = tx.prepareUndoIntoQueue(c, team, d.Turn)
+	}
 	back := store.Assignment{State: was.State, Cause: was.Cause, SinceMs: was.SinceMs, Team: was.Team, ReservedFor: was.ReservedFor, Individual: was.Individual}
 	switch {
 	case team.Removed, was.Cause == store.CauseRule: // the rule has already run
@@ -122,7 +127,7 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 		back.Assignee, back.SinceMs = d.PreviousAssignee, tx.NowMs
 	case was.State == store.StateAssigned, was.ReservedFor != 0 && was.ReservedFor == now.Assignee:
 		back = store.Assignment{}
-	case was.State == store.StateWaiting && (now.Assignee == 0 || !wouldQueueAssign(tx.State, team, *c, now.Assignee)):
+	case was.State == store.StateWaiting && !staysOutOfQueue:
 		tx.routeToTeamAt(c, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, Assignee: now.Assignee, QueueSeq: was.QueueSeq,
 			FallbackProgress: store.FallbackProgress{Chain: was.Team, StepMs: tx.NowMs}}, store.DecisionUndone)
 		return
@@ -138,6 +143,20 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	}
 	tx.setAssignment(c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, PreviousAssignee: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
 	tx.legacyServeAfterUndo(c, back)
+}
+
+// prepareUndoIntoQueue makes the assignee of c serve others first. It reports whether c would still return to them at once, because
+// no colleague is free and nobody else waits for them. The undo must then hold c, or it would change nothing.
+func (tx *Tx) prepareUndoIntoQueue(c *store.Conversation, team store.Team, refundsTurn bool) (returnsAtOnce bool) {
+	agent := c.Assignment.Assignee
+	if team.Removed || !tx.Has(feature.PutBackInPlace) {
+		return wouldQueueAssign(tx.State, team, *c, agent)
+	}
+	c.TakenFrom, c.IsPutBackInPlace = agent, true
+	m, isMember := tx.Members.Lookup(team.Handle, agent)
+	isCandidate := isMember && m.Verdict.IsPresent() && assigneeCriteriaOf(tx.State, team.Handle, c).allows(agent)
+	isFreed := !isOverLimit(tx.State, *c) && (refundsTurn || !tx.IsRateLimited(m))
+	return isCandidate && isFreed && wouldQueueAssign(tx.State, team, *c, agent) && !hasQueuedFor(tx.State, team, agent, 0)
 }
 
 // wouldQueueAssign reports whether the team's queue would assign c to the agent, either immediately

@@ -13,8 +13,8 @@ import (
 // when one can. Two things keep that from doing harm in the morning: an assignee who has returned gets the step's time again,
 // and the team's drain limit paces the retries. Where replies are reported, the customer also keeps their place before the queue.
 
-// maxBlockedAhead limits the blocked conversations of a team that compete with its queue. The oldest do.
-const maxBlockedAhead = 32
+// maxBlockedAhead limits the blocked conversations of a team that are read before each assignment. The first in queue order are.
+const maxBlockedAhead = 256
 
 // listBlockedSteps returns the steps that have found no colleague since c was assigned, and whose condition still holds.
 func listBlockedSteps(s *store.State, c *store.Conversation) (steps []store.EscalationStep) {
@@ -39,132 +39,191 @@ func hasFoundNoColleague(c *store.Conversation, done store.CompletedEscalation) 
 
 // scheduleEscalationRetries follows a change that may have freed an agent, or any agent if agent is 0.
 func (tx *Tx) scheduleEscalationRetries(agent store.AgentHandle) {
-	blocked := tx.Conversations.BlockedEscalations
-	if blocked.Len() == 0 {
+	for _, team := range listBlockedTeamsOf(tx.State, agent) {
+		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerEscalationRetry, Team: team})
+	}
+}
+
+// scheduleRetryOf follows a change to c, such as a removed tag, that may let a colleague take it.
+func (tx *Tx) scheduleRetryOf(c *store.Conversation) {
+	if !c.HasBlockedEscalation() || !servesLongestWaiting(tx.State) {
 		return
+	}
+	if m, dueMs := tx.matchBlocked(c, 0); m.conversation != nil {
+		tx.Timers.Put(store.Timer{DueMs: dueMs, Kind: store.TimerEscalationRetry, Team: c.Assignment.Team})
+	}
+}
+
+// scheduleRetriesOfAssignee follows a change of presence, which decides how long a blocked step waits for its assignee.
+func (tx *Tx) scheduleRetriesOfAssignee(agent store.AgentHandle) {
+	if tx.Conversations.BlockedEscalations.Len() == 0 || !servesLongestWaiting(tx.State) {
+		return
+	}
+	for key := range tx.Conversations.OpenByAssignee.From(store.AssigneeKey{Agent: agent}) {
+		if key.Agent != agent {
+			return
+		}
+		if c := tx.Conversations.Find(key.Handle); c.HasBlockedEscalation() {
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerEscalationRetry, Team: c.Assignment.Team})
+		}
+	}
+}
+
+// listBlockedTeamsOf returns the teams with a blocked escalation that may wait for an agent, or for any if agent is 0.
+func listBlockedTeamsOf(s *store.State, agent store.AgentHandle) (teams []store.TeamHandle) {
+	blocked := s.Conversations.BlockedEscalations
+	if blocked.Len() == 0 {
+		return nil
+	}
+	names := []store.AgentHandle{agent}
+	if agent != 0 && servesLongestWaiting(s) {
+		names = agentsRepresentedBy(s, agent)
 	}
 	key, found := blocked.Next(store.PhaseKey{})
 	for found {
-		team := tx.Teams.Find(store.TeamHandle(key.Owner))
-		isNamed := slices.ContainsFunc(team.Escalations, func(step store.EscalationStep) bool { return step.Agent == agent })
-		if agent == 0 || isNamed || tx.Members.LookupRef(team.Handle, agent) != nil {
-			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerEscalationRetry, Team: team.Handle})
+		team := s.Teams.Find(store.TeamHandle(key.Owner))
+		isNamed := slices.ContainsFunc(team.Escalations, func(step store.EscalationStep) bool { return slices.Contains(names, step.Agent) })
+		if agent == 0 || isNamed || s.Members.LookupRef(team.Handle, agent) != nil {
+			teams = append(teams, team.Handle)
 		}
 		key, found = blocked.Next(store.PhaseKey{Owner: key.Owner + 1})
 	}
+	return teams
 }
 
-// retryEscalations handles TimerEscalationRetry. It visits the team's blocked conversations in order of arrival, from t.Ref on.
+// retryEscalations handles TimerEscalationRetry. It visits the team's blocked conversations in queue order, from t's position on.
 func (tx *Tx) retryEscalations(t store.Timer) {
+	if !servesLongestWaiting(tx.State) {
+		tx.legacyRetryEscalations(t)
+		return
+	}
+	from := t.ReviewPosition()
+	from.Team = t.Team
 	for {
-		key, found := tx.Conversations.BlockedEscalations.Next(store.PhaseKey{Owner: uint32(t.Team), Handle: store.ConversationHandle(t.Ref)})
-		if !found || key.Owner != uint32(t.Team) {
+		place, found := tx.Conversations.NamedWaits.Escalated.Next(from)
+		if !found || place.Team != t.Team {
 			return
 		}
-		retried := tx.retryEscalation(key.Handle)
-		t.Ref = uint64(key.Handle) + 1
-		if retried || !tx.spendBudgetStep() { // a decision ends the unit of work
-			tx.Timers.Put(t)
+		m, dueMs := tx.matchBlocked(tx.Conversations.Find(place.Handle), 0)
+		dueMs = max(dueMs, nextRetryAllowanceMs(*tx.Teams.Find(t.Team)))
+		isDue := m.conversation != nil && dueMs <= tx.NowMs
+		from = place
+		if isDue {
+			tx.serveInOrder(m, store.QueueResumed)
+		} else {
+			from.Handle++
+		}
+		if m.conversation != nil && !isDue {
+			tx.Timers.Put(store.Timer{DueMs: dueMs, Kind: store.TimerEscalationRetry, Team: t.Team})
+		}
+		if isDue || !tx.spendBudgetStep() { // a decision ends the unit of work
+			next := store.ReviewTimer(t.DueMs, 0, from)
+			next.Kind, next.Team = t.Kind, t.Team
+			tx.Timers.Put(next)
 			return
 		}
 	}
 }
 
-// retryEscalation runs the first blocked step of a conversation that would now succeed, and reports whether there was one.
-func (tx *Tx) retryEscalation(handle store.ConversationHandle) bool {
-	c, _ := tx.Conversations.Get(handle)
-	team, _ := tx.Teams.Get(c.Assignment.Team)
-	for _, step := range listBlockedSteps(tx.State, &c) {
-		plan := escalationPlan{EscalationStep: step, team: team}
-		plan.computeOutcome(tx.State, &c)
-		if plan.outcome != store.EscalationDone {
+// matchBlocked returns who would get the blocked conversation c, by the step that is due first, and when that is. If
+// only is not 0, it considers only the steps that would give the conversation to that agent.
+func (tx *Tx) matchBlocked(c *store.Conversation, only store.AgentHandle) (first match, dueMs int64) {
+	team, place := *tx.Teams.Find(c.Assignment.Team), c.QueueKeyAt(c.Priority, c.Escalation.Seq)
+	for _, step := range listBlockedSteps(tx.State, c) {
+		if only != 0 && step.Do == store.EscalateNext && !mayTakeEscalated(tx.State, team, c, only) {
 			continue
 		}
-		if dueMs := max(earliestRetryMs(tx.State, &c, step), nextRetryAllowanceMs(team)); dueMs > tx.NowMs {
-			tx.Timers.Put(store.Timer{DueMs: dueMs, Kind: store.TimerEscalationRetry, Team: team.Handle})
+		plan := &escalationPlan{EscalationStep: step, number: uint8(slices.Index(team.Escalations, step) + 1), team: team}
+		if step.Do == store.EscalateToAgent {
+			plan.Agent, plan.notes = tx.agentOrDeputy(c, step.Agent)
+		}
+		plan.computeOutcome(tx.State, c)
+		agent := cmp.Or(plan.Agent, store.AgentHandle(plan.choice.Next.Agent))
+		if plan.outcome != store.EscalationDone || cmp.Or(only, agent) != agent {
 			continue
 		}
-		tx.spendRetryAllowance(team)
-		tx.rerunBlockedStep(c, step)
-		return true
+		if stepMs := max(earliestRetryMs(tx.State, c, step), tx.NowMs); first.conversation == nil || stepMs < dueMs {
+			first = match{conversation: c, place: place, agent: agent, kind: matchByEscalation, escalation: plan}
+			dueMs = stepMs
+		}
 	}
-	return false
+	return first, dueMs
 }
 
-func (tx *Tx) rerunBlockedStep(c store.Conversation, step store.EscalationStep) {
-	e := *c.Escalation
-	tx.Timers.Delete(escalationTimer(c.Handle, e.DueMs))
-	e.Completed = store.NilIfEmpty(slices.DeleteFunc(slices.Clone(e.Completed), func(done store.CompletedEscalation) bool {
-		return done.Step == step && hasFoundNoColleague(&c, done)
-	}))
-	c.Escalation = &e
-	c.Revision = tx.Seq
-	tx.Conversations.Put(c)
-	tx.runDueEscalation(c.Handle)
+// mayTakeEscalated saves a walk through the team for an agent who cannot have the next turn for c.
+func mayTakeEscalated(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
+	m := s.Members.LookupRef(team.Handle, agent)
+	isFree := m != nil && (m.Verdict == rotation.Eligible || c.PolicyOverride() != store.PolicyOverride{})
+	return isFree && agent != c.Assignment.Assignee && isEligibleFor(s, team, c, agent)
 }
 
-// retryEscalationAhead gives the agent a blocked conversation that precedes the queued one that they are about to get, and
-// reports whether there was one. The caller pays the step. The retry needs no allowance, because it replaces that turn.
-// It does not replace a held-back conversation, because younger ones may have gone first only while this slot was left for it.
-func (tx *Tx) retryEscalationAhead(queued *store.Conversation, agent store.AgentHandle) bool {
-	if tx.Conversations.BlockedEscalations.Len() == 0 || tx.routing != 0 || tx.servesHeldBack {
-		return false
+// firstBlockedFor returns the first blocked conversation that precedes the claimant, and would go to the same agent now. Where
+// replies are not reported, an escalation does not show that the customer waits, so it takes nobody's slot.
+func (tx *Tx) firstBlockedFor(l claimant) (first match) {
+	for _, team := range listBlockedTeamsOf(tx.State, l.agent) {
+		isPaced := !l.isQueuedTurn && nextRetryAllowanceMs(*tx.Teams.Find(team)) > tx.NowMs
+		left := maxBlockedAhead
+		for place := range tx.Conversations.NamedWaits.Escalated.From(store.QueueKey{Team: team}) {
+			if place.Team != team || left == 0 || !l.isBehind(place) {
+				break
+			}
+			left--
+			c := tx.Conversations.Find(place.Handle)
+			isOutOfDate := c.Handle == tx.routing || c.Handle == l.conversation.Handle
+			if isOutOfDate || !tx.SeesReplies(c) || isPaced && !takesLastSlotOf(tx.State, l, c) {
+				continue
+			}
+			if m, dueMs := tx.matchBlocked(c, l.agent); m.conversation != nil && dueMs <= tx.NowMs {
+				first, l.place = m, place
+			}
+		}
 	}
-	c, step, found := findBlockedAhead(tx.State, queued, agent)
-	if !found || !tx.Has(feature.OwedKeepPlace) {
-		return false
+	return first
+}
+
+// takesLastSlotOf reports whether the claimant would leave its agent no slot for c.
+func takesLastSlotOf(s *store.State, l claimant, c *store.Conversation) bool {
+	isLast := func(at store.LoadKey) bool { return s.OpenConversationLoad(at)+1 == s.CapacityLimit(at) }
+	return isLast(store.LoadKey{Agent: l.agent}) ||
+		l.team == c.Assignment.Team && isLast(store.LoadKey{Agent: l.agent, Team: l.team}) ||
+		l.conversation.Inbox == c.Inbox && isLast(store.LoadKey{Agent: l.agent, Inbox: c.Inbox})
+}
+
+// retryEscalationInOrder runs the blocked step of m, or serves a held-back conversation that needs the same slot. A retry that
+// replaces a turn from the queue needs no allowance, because the drain limit has paced that turn.
+func (tx *Tx) retryEscalationInOrder(m match, replacesTurn bool, trigger store.EventType) {
+	c, plan := *m.conversation, m.escalation
+	placed := c
+	placed.Assignment.QueueSeq = c.Escalation.Seq
+	if served, _ := tx.serveHeldBackConversation(plan.team.Handle, &placed, m.agent, trigger); served {
+		return
+	}
+	if !replacesTurn && nextRetryAllowanceMs(plan.team) <= tx.NowMs {
+		tx.spendRetryAllowance(plan.team)
 	}
 	command, actor, via, rule := tx.commandState, tx.actor, tx.via, tx.rules.current
 	tx.resetCommandState()
 	tx.actor, tx.via, tx.rules.current = timerPrincipal, "", nil
-	tx.rerunBlockedStep(c, step)
+	step := plan.team.Escalations[plan.number-1] // the plan may name a deputy instead
+	tx.unblockStep(&c, step)
+	c.Escalation.DueMs = 0
+	tx.runEscalationPlan(&c, plan)
 	tx.actor, tx.via = actor, via
-	// The former assignee's verdicts do not show the freed slot yet, so the caller could give it away out of order.
-	tx.fillFreedSlots()
+	if tx.routing == 0 { // the former assignee's verdicts do not show the freed slot yet, so the caller could give it away out of order
+		tx.fillFreedSlots()
+	}
 	tx.commandState, tx.rules.current = command, rule
-	return true
 }
 
-// findBlockedAhead returns the first blocked conversation that precedes a queued one, with the step that would give it to the agent.
-func findBlockedAhead(s *store.State, queued *store.Conversation, agent store.AgentHandle) (
-	first store.Conversation, firstStep store.EscalationStep, found bool,
-) {
-	before := queueKeyOf(queued)
-	for team := range s.Members.TeamsOf(agent) {
-		left := maxBlockedAhead
-		for key := range s.Conversations.BlockedEscalations.From(store.PhaseKey{Owner: uint32(team)}) {
-			if key.Owner != uint32(team) || left == 0 {
-				break
-			}
-			left--
-			c, _ := s.Conversations.Get(key.Handle)
-			step, isForAgent := findStepToAgent(s, &c, agent)
-			if !isForAgent || !s.SeesReplies(&c) {
-				continue
-			}
-			placed := c
-			// A rule may have held c before it first joined the queue, and the escalation keeps that later place.
-			placed.Assignment.QueueSeq = max(oldestRequestSeq(s, &c), openedSeq(s, &c))
-			if placed.QueueKey().Precedes(before) {
-				first, firstStep, found = c, step, true
-				before = placed.QueueKey()
-			}
-		}
-	}
-	return first, firstStep, found
-}
-
-// findStepToAgent returns a blocked step that would give c to the agent now.
-func findStepToAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) (store.EscalationStep, bool) {
-	for _, step := range listBlockedSteps(s, c) {
-		plan := escalationPlan{EscalationStep: step, team: *s.Teams.Find(c.Assignment.Team)}
-		plan.computeOutcome(s, c)
-		recipient := cmp.Or(step.Agent, store.AgentHandle(plan.choice.Next.Agent))
-		if plan.outcome == store.EscalationDone && recipient == agent && earliestRetryMs(s, c, step) <= s.NowMs {
-			return step, true
-		}
-	}
-	return store.EscalationStep{}, false
+// unblockStep makes a step of c pending again, in a new copy of c.Escalation. The caller stores c.
+func (tx *Tx) unblockStep(c *store.Conversation, step store.EscalationStep) {
+	e := *c.Escalation
+	tx.Timers.Delete(escalationTimer(c.Handle, e.DueMs))
+	e.Completed = store.NilIfEmpty(slices.DeleteFunc(slices.Clone(e.Completed), func(done store.CompletedEscalation) bool {
+		return done.Step == step && hasFoundNoColleague(c, done)
+	}))
+	c.Escalation = &e
+	c.Revision = tx.Seq
 }
 
 func earliestRetryMs(s *store.State, c *store.Conversation, step store.EscalationStep) int64 {

@@ -27,6 +27,7 @@ func (tx *Tx) updateEscalation(rec *store.Record, c *store.Conversation) {
 	}
 	c.Escalation = tx.escalationAfterRecord(rec, c)
 	tx.setEscalationTimer(c)
+	tx.scheduleRetryOf(c)
 }
 
 // escalationAfterRecord returns c's escalation state after rec.
@@ -156,6 +157,10 @@ func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 		c.Escalation = new(*c.Escalation)
 		c.Escalation.Blocked, c.Escalation.LeftWaiting = blocked, leftWaiting
 		tx.trackWait(c) // a change of settings emits no record about c
+	}
+	if blocked && servesLongestWaiting(tx.State) {
+		c.Escalation = new(*c.Escalation)
+		c.Escalation.Seq = oldestRequestSeq(tx.State, c)
 	}
 	_, _, due, _ := NextEscalation(tx.State, *c)
 	e := c.Escalation

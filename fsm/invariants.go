@@ -30,7 +30,9 @@ var newEntryChecker func(*Tx) entryChecker
 func SetInvariantChecks(on bool) {
 	newEntryChecker = nil
 	if on {
-		newEntryChecker = func(tx *Tx) entryChecker { return &routingChecker{tx: tx} }
+		newEntryChecker = func(tx *Tx) entryChecker {
+			return &routingChecker{tx: tx, checksNamedWaits: servesLongestWaiting(tx.State)}
+		}
 	}
 }
 
@@ -44,6 +46,8 @@ type routingChecker struct {
 	tx        *Tx
 	violation error                  // the first
 	overtakes []overtakingAssignment // of the current unit of work
+
+	checksNamedWaits bool // earlier feature levels break that part of the invariant
 }
 
 func (k *routingChecker) report(violation string, args ...any) {
@@ -75,9 +79,13 @@ func (k *routingChecker) checkEntry() error {
 		k.checkEscalationsGoOn()
 	}
 	waiting := rows.Queues.Len() + rows.Reserved.Len() + rows.PendingOrSnoozed.Len() + rows.OutsideHours.Len()
+	waiting += rows.BlockedEscalations.Len()
 	if isCheckDue(tx.Index, waiting) && !hasDueTimer(tx.State) {
 		k.checkQueues()
 		k.checkReservations()
+		if k.checksNamedWaits {
+			k.checkNamedWaits()
+		}
 		k.checkPending()
 		k.checkHeldOutsideHours()
 	}

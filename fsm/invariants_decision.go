@@ -13,11 +13,14 @@ import (
 func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, event store.EventType) {
 	s := k.tx.State
 	agent := responsibleAgent(&c)
+	stored, _ := s.Conversations.Get(c.Handle)
+	if k.checksNamedWaits {
+		k.checkKeptPlace(&c, &stored, &d, event)
+	}
 	acceptsOffer := d.Kind == store.DecidedOffer && d.Assignee != 0 // it was checked when it was offered
 	if agent == 0 || !d.IsAutomatic() || acceptsOffer || slices.Contains(d.Notes, store.ReopenedAtDesk) {
 		return
 	}
-	stored, _ := s.Conversations.Get(c.Handle)
 	isTurn := d.Turn || d.Kind == store.DecidedOffer
 	k.checkLimits(&c, agent, agent == d.PreviousAssignee || agent == stored.Assignment.Offered || isReturnAfterBot(event, &d))
 	if isTurn {
@@ -32,7 +35,8 @@ func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, e
 	}
 	c.Assignment.QueueSeq = k.positionBeforeDecision(&c, &stored, &d)
 	for _, earlier := range k.earlierConversationsFor(agent, &c) {
-		if isTurn && !earlier.IsReserved() && earlier.Assignment.Team == c.Assignment.Team {
+		isSameQueue := earlier.Assignment.State == store.StateWaiting && earlier.Assignment.Team == c.Assignment.Team
+		if isTurn && isSameQueue && canTakeQueuedUnlessDraining(s, earlier, agent) {
 			k.report("overtaking: %s goes to %s before %s of the same queue", c.ID, s.Agents.IDOf(agent), earlier.ID)
 		}
 		k.noteOvertake(&c, &stored, earlier)
@@ -134,7 +138,11 @@ func (k *routingChecker) positionBeforeDecision(c, stored *store.Conversation, d
 		trigger = cmp.Or(k.tx.triggerOverride, trigger)
 	}
 	if trigger == store.ConversationEscalated && !stored.Assignment.IsQueued() {
-		return openedSeq(k.tx.State, stored)
+		if !servesLongestWaiting(k.tx.State) {
+			return legacyOpenedSeq(k.tx.State, stored)
+		}
+		earliest, _ := boundsOfAge(k.tx.State, stored)
+		return earliest
 	}
 	if trigger == store.DecisionUndone && c.Handle == k.tx.subject && d.Turn {
 		undone, isRetained := k.tx.Records.ByID(k.tx.undoes)
@@ -144,8 +152,8 @@ func (k *routingChecker) positionBeforeDecision(c, stored *store.Conversation, d
 	}
 	position := cmp.Or(c.Assignment.QueueSeq, stored.Assignment.QueueSeq)
 	comesFromQueue := d.Turn || d.Kind == store.DecidedFallback
-	if position == 0 && comesFromQueue && k.tx.arrivalSeq(c) != k.tx.Seq {
-		return k.tx.arrivalSeq(c)
+	if position == 0 && comesFromQueue && mayKeepPlace(k.tx.State, stored) {
+		position, _ = boundsOfAge(k.tx.State, stored)
 	}
 	return position
 }
@@ -180,8 +188,14 @@ func (k *routingChecker) earlierConversationsFor(agent store.AgentHandle, c *sto
 			earlier = append(earlier, reserved)
 		}
 	}
-	isOutOfDate := func(row *store.Conversation) bool { return row.Handle == c.Handle || row.Handle == k.tx.routing }
-	return slices.DeleteFunc(earlier, isOutOfDate)
+	if k.checksNamedWaits {
+		earlier = append(earlier, earlierNamedWaitsFor(s, agent, position)...)
+	}
+	return slices.DeleteFunc(earlier, func(row *store.Conversation) bool {
+		isOutOfDate := row.Handle == c.Handle || row.Handle == k.tx.routing
+		yieldsToDrainLimit := k.tx.servesHeldBack && row.HasBlockedEscalation()
+		return isOutOfDate || yieldsToDrainLimit || row.IsPassedOverBy(agent)
+	})
 }
 
 // noteOvertake notes each limit under which c, which replaces the row stored, takes a slot that earlier needs.
@@ -191,7 +205,9 @@ func (k *routingChecker) noteOvertake(c, stored, earlier *store.Conversation) {
 	for _, slot := range limitKeys(c.LoadKey()) {
 		if slices.Contains(needed, slot) && !slices.Contains(limitKeys(stored.LoadKey()), slot) {
 			isLastSlot := s.OpenConversationLoad(slot)+1 == s.CapacityLimit(slot)
-			k.overtakes = append(k.overtakes, overtakingAssignment{c.ID, earlier, slot, isLastSlot})
+			if isLastSlot || earlier.CurrentAssignee() == 0 || !isRetryPaced(s, earlier) {
+				k.overtakes = append(k.overtakes, overtakingAssignment{c.ID, earlier, slot, isLastSlot})
+			}
 		}
 	}
 }

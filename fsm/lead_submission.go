@@ -116,6 +116,7 @@ func (tx *Tx) addSubmissions(lead *store.Conversation, rows []store.Submission, 
 		lead.SetAttended(0)
 		lead.SetAttended(tx.AttendedMs(lead))
 	}
+	updateQueuedOwner(tx.State, lead)
 	tx.trackWait(lead) // its first form decides in which inbox it waits
 	tx.dropExcessSubmissions(tx.Submissions.OfLead(lead.Handle))
 }

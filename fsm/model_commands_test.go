@@ -39,6 +39,7 @@ func (d *model) putAgent(id, name string, languages, skills []string) string {
 	for _, t := range able {
 		d.serveQueue(t, "agent.changed")
 	}
+	d.serveOwners("agent.changed")
 	return outcomeOK
 }
 
@@ -69,6 +70,7 @@ func (d *model) putPresence(id, status string) string {
 	for _, t := range back {
 		d.serveQueue(t, "agent.presence_changed")
 	}
+	d.serveOwners("agent.presence_changed")
 	return outcomeOK
 }
 
@@ -90,6 +92,7 @@ func (d *model) putMember(team, agent string) string {
 	if t.skipReason(m) == "" {
 		d.serveQueue(t, "team.changed")
 	}
+	d.serveOwners("team.changed")
 	return outcomeCreated
 }
 
@@ -172,6 +175,7 @@ func (d *model) putTeam(id, name string, members []string, rules modelSettings) 
 	if t.episode != nil {
 		d.serveQueue(t, "team.changed")
 	}
+	d.serveOwners("team.changed")
 	d.runDueFallbacks(t, "team.changed")
 	return word
 }

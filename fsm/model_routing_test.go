@@ -126,6 +126,8 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 			}
 		}
 	}
+	queued := slices.DeleteFunc(slices.Clone(live), func(c *modelConversation) bool { return c.state != "waiting" || p.owner == nil })
+	live = append(queued, live...) // the queued ones go first, and are then visited again
 	if len(live) > d.steps {
 		d.exceededSteps = true // later entries do the rest, which the model does not cover
 		return

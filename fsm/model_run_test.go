@@ -290,7 +290,8 @@ func (w *modelRun) drawManualAction(t *rapid.T) modelRequest {
 	case 2, 3:
 		return w.newRequest(ClaimConversation{Conversation: id, Agent: agent}, func(d *model) string { return d.claim(string(id), string(agent)) })
 	case 4:
-		return w.newRequest(RequeueConversation{Conversation: id}, func(d *model) string { return d.requeue(string(id)) })
+		// By an agent, because the model does not know who is owed a reply. routingChecker.checkKeptPlace covers a supervisor's.
+		return w.newRequest(RequeueConversation{Conversation: id}, func(d *model) string { return d.requeue(string(id)) }).asAgent(agentPool[0])
 	case 5, 6, 7:
 		return w.newRequest(CloseConversation{id}, func(d *model) string { return d.closeConversation(string(id)) })
 	default:
@@ -417,6 +418,7 @@ func (w *modelRun) apply(t *rapid.T, stepMs int64, entry []modelRequest) {
 		w.model.seq++
 		if !w.model.exceededSteps {
 			w.checkOutcome(t, s, outcomes[i])
+			w.model.serveOwners("queue.resumed")
 		}
 	}
 	w.model.endEntry()

@@ -25,11 +25,12 @@ type model struct {
 	contacts      []*modelContact
 	conversations []*modelConversation // oldest first
 
-	decisions            []string    // of this entry, as describeDecision renders them
-	turns                []modelTurn // of this entry
-	notificationExpiries []int64     // when notifications expire
-	waitTimers           []int64     // when those that fired were due; routingChecker.checkWaits judges these times
-	exceededSteps        bool        // one contact's work exceeded an entry's steps, so the case is skipped
+	decisions            []string       // of this entry, as describeDecision renders them
+	turns                []modelTurn    // of this entry
+	eligibleAtPick       []*modelMember // for the latest pick; taking a conversation from the queue can end a drain limit
+	notificationExpiries []int64        // when notifications expire
+	waitTimers           []int64        // when those that fired were due; routingChecker.checkWaits judges these times
+	exceededSteps        bool           // one contact's or owner's work exceeded an entry's steps, so the case is skipped
 }
 
 type modelAgent struct {
@@ -281,6 +282,7 @@ func (t *modelTeam) membersInTurnOrder(ring string) []*modelMember {
 // pick chooses the member for c: by a credit, or else by the team's strategy.
 func (d *model) pick(t *modelTeam, c *modelConversation) (next *modelMember, by *modelCredit, passed []string) {
 	ring := t.ringName(c)
+	d.eligibleAtPick = slices.DeleteFunc(slices.Clone(t.members), func(m *modelMember) bool { return t.skipReasonFor(c, m) != "" })
 	for _, credit := range t.credits {
 		if !credit.spent && t.skipReasonFor(c, credit.member) == "" && credit.expiresMs >= d.nowMs && (credit.decision == "" || credit.ring == ring) {
 			rival := func(m *modelMember) bool { return m != credit.member && t.skipReasonFor(c, m) == "" }
@@ -445,8 +447,7 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 		}
 		d.steps--
 		next, by, passed := d.pick(t, c)
-		toOwner := t.isOwnerAvailable(c.contact.owner) && c.contact.owner != c.takenFrom && !c.isExcludedFrom(t)
-		toOwner = toOwner && c.contact.owner.canServe(c)
+		toOwner := c.canGoToOwner()
 		if t.extendAllowance(next, passed) {
 			continue
 		}
@@ -463,20 +464,36 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 	}
 }
 
+func (c *modelConversation) canGoToOwner() bool {
+	owner := c.contact.owner
+	return c.team.isOwnerAvailable(owner) && owner != c.takenFrom && !c.isExcludedFrom(c.team) && owner.canServe(c)
+}
+
+// serveOwners gives each available owner their queued customers, oldest first.
+func (d *model) serveOwners(trigger string) {
+	queued := slices.DeleteFunc(slices.Clone(d.conversations), func(c *modelConversation) bool {
+		return c.state != "waiting" || !c.canGoToOwner()
+	})
+	slices.SortStableFunc(queued, func(a, b *modelConversation) int {
+		return cmp.Or(cmp.Compare(a.contact.owner.creationOrder, b.contact.owner.creationOrder), cmp.Compare(a.queueSeq, b.queueSeq))
+	})
+	for _, c := range queued {
+		if d.steps == 0 || c.team.episode.unserved {
+			d.exceededSteps = true
+			return
+		}
+		d.steps--
+		d.removeFromQueue(c)
+		d.setAssignment(c, "assigned", c.contact.owner, modelDecision{kind: "owner", trigger: trigger})
+	}
+}
+
 // assignTurn assigns c to next and uses a turn.
 func (d *model) assignTurn(t *modelTeam, c *modelConversation, next *modelMember, by *modelCredit, x modelDecision) {
 	ring := t.ringName(c)
 	turn := modelTurn{ring: fmt.Sprint(t.id, " ", ring, " ", t.sortings), picked: next, even: by == nil && t.rules.strategy == "round_robin"}
-	for _, m := range t.members {
-		if t.skipReasonFor(c, m) == "" {
-			turn.eligible = append(turn.eligible, m)
-		}
-	}
-	eligible := turn.eligible
-	// The queue's last conversation ends the drain limit, but only after the pick has skipped members for it.
-	turn.eligible = slices.DeleteFunc(slices.Clone(eligible), func(m *modelMember) bool {
-		return slices.Contains(x.skipped, m.agent.id+" drain_allowance")
-	})
+	eligible := d.eligibleAtPick
+	turn.eligible = eligible
 	if d.turns = append(d.turns, turn); by == nil {
 		d.markMissedTurns(t, c, next)
 	}
@@ -572,6 +589,7 @@ func (d *model) beginEntry(nowMs int64) {
 		t := d.teams[timers[0].team]
 		if timers[0].kind == 30 {
 			d.runDueFallbacks(t, "fallback.due")
+			d.serveOwners("queue.resumed")
 			continue
 		}
 		if timers[0].kind == int(store.TimerFormerMember) {

@@ -44,7 +44,7 @@ func TestOffersAreWithdrawnInBatches(t *testing.T) {
 		if r := h.apply(h.item(AcceptOffer{last}))[0].Rejection; r == nil || r.Reason != store.OfferEnded {
 			t.Fatalf("the answer to a stale offer: %+v", r)
 		}
-		if withdrawn := before - h.openOffers(); withdrawn > StepsPerEntry+2 || withdrawn == 0 || round > 5 {
+		if withdrawn := before - h.openOffers(); withdrawn > StepsPerEntry+2 || withdrawn == 0 || round > n/15 { // each visits all members
 			t.Fatalf("round %d withdrew %d", round, withdrawn)
 		}
 	}

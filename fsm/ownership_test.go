@@ -251,10 +251,12 @@ func TestQualifyingLeavesAnotherTeamsConversation(t *testing.T) {
 		conversation store.AgentID
 		lead         store.AgentID
 	}{
-		"assigned":      {nil, toSales, agentID(2), agentID(0)},
-		"queued":        {[]Command{putAway(2)}, toSales, "", agentID(0)},
-		"with an owner": {[]Command{putOwnedContact("kim", 2)}, toSales, agentID(2), agentID(2)},
-		"a named agent": {nil, store.AssignStep{Agent: agentID(1)}, agentID(2), agentID(1)},
+		"assigned": {nil, toSales, agentID(2), agentID(0)},
+		"queued": {[]Command{putAway(2), PutInbox{ID: "i", Name: "I", Members: []RosterEntry{{Agent: agentID(2)}},
+			Assignment: InboxAssignment{Mode: "rotation", Team: "t"}}}, toSales, "", agentID(0)},
+		"queued for anyone": {[]Command{putAway(2)}, toSales, agentID(0), agentID(0)}, // it goes to its free owner, as a new one would
+		"with an owner":     {[]Command{putOwnedContact("kim", 2)}, toSales, agentID(2), agentID(2)},
+		"a named agent":     {nil, store.AssignStep{Agent: agentID(1)}, agentID(2), agentID(1)},
 		"an agent of both teams": {
 			[]Command{PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(1)}}}}, toSales, agentID(1), agentID(0),
 		},

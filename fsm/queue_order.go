@@ -11,8 +11,8 @@ import (
 
 // Queue order is by priority, then by QueueSeq; see store.QueueKey.Precedes. A conversation gets a
 // QueueSeq when it begins to wait, in a queue or for one agent, and keeps it through transfers,
-// fallbacks and changes of owner. An escalated conversation gets that of its opening, and one that
-// is put back that of its oldest unanswered message. Times never decide the order.
+// fallbacks and changes of owner. A conversation that is escalated or put back gets that of its
+// oldest unanswered message; see oldestRequestSeq. Times never decide the order.
 
 // maxRequestRecords limits the records that oldestRequestSeq reads. A longer history counts from the oldest of those.
 const maxRequestRecords = 64
@@ -42,8 +42,8 @@ func queueSeqOnJoin(was store.Assignment, arrivalSeq uint64) uint64 {
 }
 
 // arrivalSeq returns the QueueSeq with which c, whose change is not stored yet, begins to wait. A customer who is owed a
-// reply keeps their place if they lose their agent or wake up. If a person or a rule requeues them, they go to the back, or
-// they would return at once to the slot that they have freed.
+// reply keeps their place if they lose their agent, wake up, or are requeued by a supervisor. If their agent or a rule requeues
+// them, they go to the back.
 func (tx *Tx) arrivalSeq(c *store.Conversation) uint64 {
 	if c.Latest == 0 {
 		return tx.Seq
@@ -51,6 +51,9 @@ func (tx *Tx) arrivalSeq(c *store.Conversation) uint64 {
 	stored := tx.Conversations.Find(c.Handle)
 	if stored == nil || !stored.IsOwedResponse() || !tx.SeesReplies(stored) {
 		return tx.Seq
+	}
+	if c.IsPutBackInPlace && tx.reassigned == c.Handle {
+		return oldestRequestSeq(tx.State, stored)
 	}
 	isPutBack := stored.Status == store.StatusSnoozed || stored.Status == store.StatusOpen && stored.CurrentAssignee() != 0
 	isDeliberate := tx.reassigned == c.Handle || tx.rules.current != nil
@@ -90,6 +93,33 @@ func oldestRequestSeq(s *store.State, c *store.Conversation) uint64 {
 	return seq
 }
 
+// keepsPlaceOnRequeue reports whether the caller's requeue of c corrects an assignment, which must not cost the customer their place.
+func (tx *Tx) keepsPlaceOnRequeue(c *store.Conversation) bool {
+	by := tx.caller().Agent
+	team, _ := tx.Teams.Get(c.Assignment.Team)
+	isSupervisor := by.Handle == 0 || by.Role == store.RoleAdmin || store.SupervisesTeam(team, by)
+	return isSupervisor && tx.rules.current == nil && c.IsOwedResponse() && tx.SeesReplies(c) && tx.Has(feature.PutBackInPlace)
+}
+
+// placeFor returns the position of the queued conversation c in the order in which an agent is served. The agent who lost c
+// would otherwise get it back in the slot that it has freed, so for them it comes last. If no colleague at work could take it,
+// it might then wait for ever, and only those who were already waiting go first.
+func placeFor(s *store.State, c *store.Conversation, agent store.AgentHandle) store.QueueKey {
+	if !c.IsPassedOverBy(agent) {
+		return c.QueueKey()
+	}
+	criteria := assigneeCriteriaOf(s, c.Assignment.Team, c)
+	isColleague := func(m store.Member) bool {
+		return m.Agent != agent && m.Verdict.IsPresent() && criteria.allows(m.Agent)
+	}
+	if slices.ContainsFunc(s.MembersOf(c.Assignment.Team), isColleague) {
+		const afterAll, priorityStep = 1 << 62, 1 << 56
+		return c.QueueKeyAt(0, afterAll-uint64(c.Priority)*priorityStep+c.Assignment.QueueSeq)
+	}
+	putBack, _ := s.Records.At(c.LastDecision)
+	return c.QueueKeyAt(c.Priority, max(putBack.Seq, c.Assignment.QueueSeq))
+}
+
 // assignmentAfterTransfer returns the assignment with which a conversation joins the queue of
 // another team.
 func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandle) store.Assignment {
@@ -105,7 +135,7 @@ func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandl
 func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) store.Assignment {
 	if tx.Has(feature.StrictQueueOrder) && c.Status == store.StatusOpen {
 		next.QueueSeq = cmp.Or(next.QueueSeq, c.Assignment.QueueSeq, tx.arrivalSeq(c))
-		next.Company = ReservationCompanyHashes(tx.State, c, next.Cause)
+		next.Company = reservationCompanyHashes(tx.State, c, next.Cause)
 	}
 	return next
 }
@@ -124,55 +154,19 @@ func hasSharedLimits(s *store.State, team store.Team) bool {
 // serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
 // conversation that c must not overtake.
 func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, trigger store.EventType) {
-	var toOwner store.Decision
-	var agent store.AgentHandle
-	for { // ends because each conversation precedes the last
-		toOwner = tx.queuedOwnerDecision(team, &c, trigger)
-		agent = cmp.Or(toOwner.Assignee, store.AgentHandle(ch.Next.Agent))
-		earlier, found := tx.firstQueuedAhead(team, &c, agent)
-		if !found {
-			break
-		}
-		c = earlier
-		team, _ = tx.Teams.Get(c.Assignment.Team)
-		ch = pickNext(tx.State, team, &c)
-	}
-	if tx.fireColleagueTimerFirst(&c, agent) {
+	if !servesLongestWaiting(tx.State) {
+		tx.legacyServeEarliest(team, c, ch, trigger)
 		return
 	}
-	if reserved, found := tx.firstReservedAhead(team, &c, agent); found {
-		if !tx.retryEscalationAhead(&reserved, agent) {
-			tx.assignReservedInOrder(&reserved, agent, trigger)
-		}
-		return
-	}
-	if tx.retryEscalationAhead(&c, agent) {
-		return
-	}
-	if tx.applyPendingContactJobs(c) || !team.Rotation.ExcludesByTag(c) && tx.legacyTryAccountOwnerForQueued(team, c, trigger) ||
-		tx.swapForHeldBackConversation(team, &c, agent, trigger) {
-		return
-	}
-	tx.removeFromQueue(&c, team)
-	if team.Rotation.ExcludesByTag(c) { // the tag was excluded after c was queued
-		tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
-		return
-	}
-	if toOwner.Assignee != 0 {
-		next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: agent}
-		tx.setAssignment(&c, next, toOwner, store.ConversationAssigned)
-		return
-	}
-	tx.assignTurn(&c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
+	tx.serveInOrder(tx.matchQueued(&c, ch), trigger)
 }
 
-// firstQueuedAhead returns the first queued conversation that precedes c, which is in the team own,
-// and that the agent can take now.
-func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
+// firstQueuedAhead returns the first queued conversation that the agent can take now, and that precedes the position best of
+// one in the team own.
+func (tx *Tx) firstQueuedAhead(own store.Team, best store.QueueKey, agent store.AgentHandle) (earlier store.Conversation, found bool) {
 	if !tx.Has(feature.QueueOrderAcrossTeams) {
 		return earlier, false
 	}
-	best := c.QueueKey()
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
 		top, waits := tx.Conversations.Queues.Next(store.QueueKey{Team: handle})
 		if !waits || top.Team != handle || !top.Precedes(best) {
@@ -187,29 +181,20 @@ func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent stor
 			continue
 		}
 		search.without, search.before = tx.routing, best
-		if row, ok := search.first(tx.State); ok {
-			earlier, found, best = row, true, row.QueueKey()
-		}
+		search.forEachHead(tx.State, func(row *store.Conversation) bool {
+			if place := placeFor(tx.State, row, agent); place.Precedes(best) {
+				earlier, found, best = *row, true, place
+			}
+			return row.IsPassedOverBy(agent)
+		})
 	}
 	return earlier, found
-}
-
-// firstReservedAhead returns the first conversation that is reserved for the agent, that the agent
-// can take now, and that precedes c.
-func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
-	if !hasSharedLimits(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
-		return store.Conversation{}, false
-	}
-	if !tx.Has(feature.Settling) {
-		return tx.legacyFirstReservedAhead(c, agent)
-	}
-	return tx.firstReservedFor(agent, queueKeyOf(c))
 }
 
 // wouldOvertake reports whether giving the arriving conversation c to the agent would overtake one in
 // another team's unserved queue. Other queues hold nothing that the agent can take.
 func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.AgentHandle) bool {
-	earlier, found := tx.firstQueuedAhead(team, &c, agent)
+	earlier, found := tx.firstQueuedAhead(team, c.QueueKey(), agent)
 	return found && earlier.Handle != c.Handle
 }
 

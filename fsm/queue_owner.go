@@ -1,48 +1,110 @@
 package fsm
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A conversation can be queued although its customer has an owner: the owner was absent or busy, or became the owner
-// later. When the queue is about to give it a turn, the owner is tried again. As on arrival, the owner uses neither a
-// turn nor a drain allowance.
+// later. It goes to the owner or their deputy as soon as they can take it. As on arrival, they use neither a turn nor a
+// drain allowance.
 //
-// Invariant: an owner changes who gets a queued conversation, never its position. serveEarliest keeps queue order for an
-// owner exactly as it does for the member whose turn it is.
+// Invariant: an owner changes who gets a queued conversation, never its position. Conversation.QueuedOwner only lets the
+// owner find it; queuedOwnerDecision decides.
 
 // queuedOwnerDecision returns the decision that gives the queued conversation c to the owner of its contact or account, or
 // to that owner's deputy. The decision has no assignee if the rotation is to assign c.
-func (tx *Tx) queuedOwnerDecision(team store.Team, c *store.Conversation, trigger store.EventType) store.Decision {
-	if !tx.Has(feature.QueuesServeOwners) || isQueuedDespiteOwner(c) || team.Rotation.ExcludesByTag(*c) {
+func queuedOwnerDecision(s *store.State, c *store.Conversation, trigger store.EventType) store.Decision {
+	team := s.Teams.Find(c.Assignment.Team)
+	if !s.Has(feature.QueuesServeOwners) || isQueuedDespiteOwner(c) || team.Rotation.ExcludesByTag(*c) {
 		return store.Decision{}
 	}
 	if trigger == store.ContactChanged { // it would mark the decision as a person's; see Decision.IsAutomatic
 		trigger = store.QueueResumed
 	}
 	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
-	direct := directAssignment{route: routeOwner, conversation: c, team: team.Handle, agent: ownerFor(tx.State, c)}
+	direct := directAssignment{route: routeOwner, conversation: c, team: team.Handle, agent: ownerFor(s, c)}
 	if direct.agent == 0 {
-		account, _ := accountOwnerOf(tx.State, c, accountSettingsOf(tx.State, c))
+		account, _ := accountOwnerOf(s, c, accountSettingsOf(s, c))
 		direct.route, direct.agent = routeAccountOwner, account.agent
-		d = account.decision(tx.State, trigger, 0)
+		d = account.decision(s, trigger, 0)
 	}
 	switch {
-	case direct.agent == 0 || direct.agent == c.TakenFrom || tx.ExcludesAgent(c, direct.agent):
-	case direct.route == routeOwner && failedOwnerChecks(tx.State, c, direct.agent) != 0:
-	case !tx.isAvailableForTeam(team.Handle, direct.agent):
-		inbox := servingInbox(tx.State, *c)
+	case direct.agent == 0 || direct.agent == c.TakenFrom || s.ExcludesAgent(c, direct.agent):
+	case direct.route == routeOwner && failedOwnerChecks(s, c, direct.agent) != 0:
+	case !isAvailableIn(s, team.Handle, direct.agent):
+		inbox := servingInbox(s, *c)
 		inbox.Team = team.Handle
-		d = deputyDecision(tx.State, c, direct.agent, trigger)
-		d.Assignee = deputyOf(tx.State, c, inbox, direct.agent)
-	case direct.failedChecks(tx.State) == 0:
+		d = deputyDecision(s, c, direct.agent, trigger)
+		d.Assignee = deputyOf(s, c, inbox, direct.agent)
+	case direct.failedChecks(s) == 0:
 		d.Assignee = direct.agent
 	}
-	if d.Assignee == 0 || wouldUndoReassignment(tx.State, c, d.Assignee) || tx.isBehindDeferredReservation(c, d.Assignee) {
+	if d.Assignee == 0 || wouldUndoReassignment(s, c, d.Assignee) {
 		return store.Decision{}
 	}
 	return d
+}
+
+// UpdateAwaitedOwner sets the fields by which an owner, or a change to an account, finds the waiting conversation c. It reports
+// whether they have changed. The caller stores c.
+func UpdateAwaitedOwner(s *store.State, c *store.Conversation) (changed bool) {
+	var owner store.AgentHandle
+	var company *string
+	switch {
+	case c.IsReserved():
+		company = reservationCompanyHashes(s, c, c.Assignment.Cause)
+	case c.Assignment.State != store.StateWaiting || !servesLongestWaiting(s):
+		return false
+	default:
+		owner = ownerFor(s, c)
+		if settings := accountSettingsOf(s, c); owner == 0 && settings.SameCompany != nil {
+			account, _ := accountOwnerOf(s, c, settings)
+			owner, company = account.agent, companyHashesOf(s, c)
+		}
+	}
+	changed = owner != c.QueuedOwner || *cmp.Or(company, new("")) != *cmp.Or(c.Assignment.Company, new(""))
+	c.QueuedOwner, c.Assignment.Company = owner, company
+	return changed
+}
+
+func updateQueuedOwner(s *store.State, c *store.Conversation) {
+	if c.Assignment.State == store.StateWaiting {
+		UpdateAwaitedOwner(s, c)
+	}
+}
+
+// refreshQueuedOwners follows a change of settings that can give any queued conversation another owner.
+func (tx *Tx) refreshQueuedOwners() {
+	for _, key := range slices.Collect(tx.Conversations.Queues.From(store.QueueKey{})) {
+		tx.refreshCompanyHashes(*tx.Conversations.Find(key.Handle))
+	}
+}
+
+func isQueuedOwner(s *store.State, agent store.AgentHandle) bool {
+	_, found := store.First(store.NamedWaitClasses(s.Conversations.NamedWaits.ForOwner, uint32(agent), uint32(agent)))
+	return found
+}
+
+// refreshQueuedOwnersOf follows an ownership that an assignment has brought. That cannot wait for settle, because the same unit
+// of work may give the owner a younger conversation.
+func (tx *Tx) refreshQueuedOwnersOf(change store.ContactChange) {
+	for _, handle := range waitsDependingOn(tx.State, change) {
+		if c := tx.Conversations.Find(handle); c.Assignment.State == store.StateWaiting {
+			tx.refreshCompanyHashes(*c)
+		}
+	}
+}
+
+// changesOwnerRoutes reports whether an edit of an inbox can change who owns its conversations, or the leads of its team.
+func changesOwnerRoutes(old, row store.Inbox) bool {
+	isSameRule := old.Rules.FormOwners == row.Rules.FormOwners && old.Rules.Reassign == row.Rules.Reassign
+	isSameTeam := old.Team == row.Team && old.Removed == row.Removed
+	isSameCompany := store.IsSameRow(store.Inbox{SameCompany: old.SameCompany}, store.Inbox{SameCompany: row.SameCompany})
+	return !isSameCompany || old.Handle != 0 && !isSameRule || row.SameCompany != nil && !isSameTeam
 }
 
 // isQueuedDespiteOwner reports whether a rule that takes precedence over owners has queued c.

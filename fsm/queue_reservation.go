@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// serveReservations assigns an agent the reserved conversations that they can take, in queue order. Each
+// serveReservations assigns an agent the conversations that wait for them by name, reserved or queued, in queue order. Each
 // uses one of the entry's steps, and a timer continues if they run out.
 func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType) {
 	if !tx.Has(feature.Settling) {
@@ -20,18 +20,23 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType
 		return
 	}
 	wasServed, wasDeputy := false, false
-	for tx.Conversations.Reserved.Len() > 0 {
-		c, found := tx.firstReservedFor(agent, store.QueueKey{})
-		if !found {
+	for hasNamedWaits(tx.State) {
+		m := tx.firstNamedFor(claimant{agent: agent})
+		if m.conversation == nil {
 			break
 		}
+		c := *m.conversation
 		if !tx.spendBudgetStep() {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent, Ref: uint64(c.Handle)})
 			return
 		}
 		wasServed = true
 		wasDeputy = wasDeputy || c.Assignment.ReservedFor != agent
-		tx.assignReservedInOrder(&c, agent, trigger)
+		if servesLongestWaiting(tx.State) {
+			tx.serveInOrder(m, trigger)
+		} else {
+			tx.assignReservedInOrder(&c, agent, trigger)
+		}
 	}
 	mayHaveFilledUp := wasDeputy || wasServed && tx.Has(feature.FullDeputiesYield)
 	if !mayHaveFilledUp {
@@ -46,7 +51,7 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, trigger store.EventType
 // settleReservationsOf follows a change of an agent's availability. It serves the agent and their deputies,
 // and marks the reservations that rest on the agent's wrap-up time.
 func (tx *Tx) settleReservationsOf(agent store.AgentHandle, trigger store.EventType) {
-	if tx.Conversations.Reserved.Len() == 0 {
+	if !hasNamedWaits(tx.State) {
 		return
 	}
 	recipient := agent
@@ -84,14 +89,14 @@ func (tx *Tx) firstReservedFor(agent store.AgentHandle, before store.QueueKey) (
 	return first, found
 }
 
-// isBehindDeferredReservation reports whether c could take a slot from an earlier reserved conversation, which this
-// entry has no step left to assign.
-func (tx *Tx) isBehindDeferredReservation(c *store.Conversation, agent store.AgentHandle) bool {
+// isBehindDeferredReservation reports whether c could take a slot from an earlier conversation that waits for the agent by name,
+// and that this entry has no step left to assign.
+func (tx *Tx) isBehindDeferredReservation(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) bool {
 	if tx.steps > 0 || !tx.Has(feature.Settling) || tx.HasNoCapacityLimits() || c.ClosesOnAssignment() {
 		return false
 	}
-	earlier, found := tx.firstReservedFor(agent, queueKeyOf(c))
-	return found && earlier.Handle != c.Handle
+	earlier := tx.firstNamedFor(claimantOf(c, team, agent)).conversation
+	return earlier != nil && earlier.Handle != c.Handle
 }
 
 // agentsRepresentedBy returns the agent, and those whose chain of deputies leads to the agent.
@@ -250,20 +255,14 @@ func isReservationObsolete(s *store.State, c *store.Conversation) bool {
 // reservationsDependingOn returns the conversations whose reservation can depend on who owns a
 // contact: their own, and those of colleagues unless a saved account names the owner.
 func reservationsDependingOn(s *store.State, contact *store.Contact) []store.ConversationHandle {
-	if s.Conversations.Reserved.Len() == 0 {
+	if s.Conversations.Reserved.Len() == 0 && !s.Conversations.HasWaitsByCompany() {
 		return nil
 	}
 	derived := slices.DeleteFunc(s.AccountMemberships(contact, nil), func(m store.AccountMembership) bool {
 		_, named := s.Agents.GetUnlessRemoved(m.Saved.Owner)
 		return named
 	})
-	handles := s.ReservationsOfAccounts(derived)
-	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact.Handle}) {
-		if key.Contact != contact.Handle {
-			break
-		}
-		handles = append(handles, key.Handle)
-	}
+	handles := append(s.ReservationsOfAccounts(derived), liveConversationsOf(s, contact.Handle)...)
 	slices.Sort(handles)
 	return slices.Compact(handles)
 }
@@ -278,21 +277,24 @@ func (tx *Tx) scheduleReservationReview(c *store.Conversation) {
 	tx.Timers.Put(timer)
 }
 
-// ReservationCompanyHashes returns Assignment.Company for c, which is reserved for a cause.
-func ReservationCompanyHashes(s *store.State, c *store.Conversation, cause store.AssignmentCause) string {
+// reservationCompanyHashes returns Assignment.Company for c, which is reserved for a cause.
+func reservationCompanyHashes(s *store.State, c *store.Conversation, cause store.AssignmentCause) *string {
 	if cause != store.CauseAccountOwnerAbsent && (cause != store.CauseOwnerWrapUp || s.Inboxes.ByCompany.Len() == 0) {
-		return ""
+		return nil
 	}
-	return s.ContactCompanyHashes(new(s.ContactOf(*c)))
+	return companyHashesOf(s, c)
 }
 
-// refreshCompanyHashes updates Assignment.Company after the contact or the company field has changed.
-func (tx *Tx) refreshCompanyHashes(c store.Conversation) {
-	if !tx.Has(feature.NarrowReservationReview) || !c.IsReserved() {
-		return
+func companyHashesOf(s *store.State, c *store.Conversation) *string {
+	if hashes := s.ContactCompanyHashes(new(s.ContactOf(*c))); hashes != "" {
+		return &hashes
 	}
-	if company := ReservationCompanyHashes(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {
-		c.Assignment.Company = company
+	return nil
+}
+
+// refreshCompanyHashes stores the result of UpdateAwaitedOwner, after the contact or an account has changed.
+func (tx *Tx) refreshCompanyHashes(c store.Conversation) {
+	if tx.Has(feature.NarrowReservationReview) && UpdateAwaitedOwner(tx.State, &c) {
 		tx.Conversations.Put(c)
 	}
 }

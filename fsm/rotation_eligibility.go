@@ -42,7 +42,8 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 	if row != m {
 		tx.Members.Put(row)
 	}
-	if row.Verdict == rotation.Eligible {
+	mayHaveQuotaAgain := team.Rate.HasLimits() && !tx.IsRateLimited(row) && servesLongestWaiting(tx.State) // for a step that names them
+	if row.Verdict == rotation.Eligible || mayHaveQuotaAgain {
 		tx.scheduleEscalationRetries(m.Agent)
 	}
 	tx.markOfferIfStale(m.Agent)
@@ -52,7 +53,9 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 // recheckMember re-evaluates the member of a timer, and assigns the work that waited for them.
 func (tx *Tx) recheckMember(t store.Timer, trigger store.EventType) {
 	team := tx.timerTeam(t)
-	if m, ok := tx.Members.Lookup(t.Team, t.Agent); ok && tx.updateEligibility(team, m, tx.timerAgent(t)) {
+	m, isMember := tx.Members.Lookup(t.Team, t.Agent)
+	// An agent who is still not eligible can get a reservation, which must not pass what their other due timers release.
+	if isMember && (tx.updateEligibility(team, m, tx.timerAgent(t)) || servesLongestWaiting(tx.State)) {
 		tx.serveQueueAfterTimer(team, t.Agent, trigger)
 	}
 	tx.serveReservations(t.Agent, trigger)

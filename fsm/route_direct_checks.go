@@ -106,7 +106,7 @@ func (a directAssignment) failedChecks(s *store.State) agentCheckSet {
 // checks that the agent then fails. It assigns nothing if the agent already fails a check.
 func (tx *Tx) yieldAndCheck(a directAssignment) agentCheckSet {
 	failed := a.failedChecks(tx.State)
-	if failed == 0 && !directRoutes[a.route].mayBeAssignee && tx.isBehindDeferredReservation(a.conversation, a.agent) {
+	if failed == 0 && !directRoutes[a.route].mayBeAssignee && tx.isBehindDeferredReservation(a.team, a.conversation, a.agent) {
 		return checkCapacity
 	}
 	if failed == 0 && !legacyIgnoresQueue(tx.State, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {

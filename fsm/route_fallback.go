@@ -55,7 +55,7 @@ func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionC
 }
 
 // runFinalFallbackStep runs a final step, to an agent or the team inbox, without using a turn. If
-// the step's agent may not take c, it stays queued for the first eligible member.
+// the step's agent may not take c, it stays queued for that agent and the members, whoever is free first.
 func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step store.NumberedFallbackStep, turn rotation.Turn, o decisionContext) {
 	if step.To == store.FallbackAgent && failedFallbackChecks(tx.State, c, step) == 0 && tx.yieldToHeldBackForDeputy(c, step.Agent) {
 		if ch := pickNext(tx.State, team, c); !ch.Found {
@@ -79,6 +79,13 @@ func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step 
 		tx.queueUntilServed(c, team, o)
 		return
 	}
+	tx.assignByFinalStep(c, team, step, turn, o)
+}
+
+// assignByFinalStep gives c, which is not queued, to the step's agent or the team inbox.
+func (tx *Tx) assignByFinalStep(
+	c *store.Conversation, team store.Team, step store.NumberedFallbackStep, turn rotation.Turn, o decisionContext,
+) {
 	cursor := cursorOf(tx.State, team, c)
 	d := store.Decision{
 		Kind: store.DecidedFallback, Trigger: o.trigger, PreviousAssignee: c.Assignment.Assignee, FallbackStep: o.step,
@@ -97,10 +104,14 @@ func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step 
 	tx.markTeamUnstaffed(team, next.Assignee)
 }
 
-// endFallbackChain takes c out of its fallback chain because the step refuses it.
+// endFallbackChain makes c wait for the agent of its chain's last step, who cannot take it now.
 func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedFallbackStep, turn *rotation.Turn) {
 	tx.fallbackChains = append(tx.fallbackChains, c.Assignment.Chain)
-	c.Assignment.FallbackProgress = store.FallbackProgress{StepMs: tx.NowMs}
+	progress := store.FallbackProgress{StepMs: tx.NowMs}
+	if servesLongestWaiting(tx.State) {
+		progress.Chain, progress.Step = c.Assignment.Chain, store.AwaitingFallbackAgent
+	}
+	c.Assignment.FallbackProgress = progress
 	switch failed := failedFallbackChecks(tx.State, c, step); {
 	case failed&checkNotExcluded != 0:
 	case failed != 0 && !tx.CanHaveTicket(c, step.Agent):
@@ -114,6 +125,18 @@ func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedFallbac
 	default:
 		turn.Passed, turn.Counts = addSkipped(*turn, step.Agent, rotation.AtCapacity)
 	}
+}
+
+// awaitedFallbackAgent returns the agent who would get the queued conversation c now, after its fallback had refused it, or 0.
+func (tx *Tx) awaitedFallbackAgent(c *store.Conversation) store.AgentHandle {
+	step, isAwaited := tx.AwaitedFallbackStep(c.Assignment.FallbackProgress)
+	if !isAwaited || tx.Teams.Find(c.Assignment.Team).Rotation.ExcludesByTag(*c) || failedFallbackChecks(tx.State, c, step) != 0 {
+		return 0
+	}
+	if agent, _ := tx.agentOrDeputy(c, step.Agent); !c.IsPassedOverBy(agent) {
+		return agent
+	}
+	return 0
 }
 
 // failedFallbackChecks returns what keeps the step's agent, if it has one, from taking c.

@@ -28,7 +28,7 @@ func (tx *Tx) tryAssignToContactOwner(c *store.Conversation, inbox store.Inbox, 
 	if failed == 0 && tx.yieldToHeldBack(inbox.Team, c, owner) {
 		failed = direct.failedChecks(tx.State)
 	}
-	failed |= failIf(tx.isBehindDeferredReservation(c, owner) || tx.isBehindDeferredWork(inbox.Team, c, owner), checkCapacity)
+	failed |= failIf(tx.isBehindDeferredReservation(inbox.Team, c, owner) || tx.isBehindDeferredWork(inbox.Team, c, owner), checkCapacity)
 	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
 	switch {
 	case failed&checkServes != 0: // a deputy stands in only for what the owner would get

@@ -138,6 +138,7 @@ func (tx *Tx) settleRegionsOfTeam(plan *servingPlan, team store.TeamHandle, trig
 	}
 	if tx.Queues.Find(team) != nil {
 		plan.addQueue(servingTarget{team: team, trigger: trigger})
+		tx.planNamedWaits(plan, team, trigger)
 	}
 	for _, class := range reservationClasses(tx.State) {
 		if class.Team == team { // deputies and the owners of accounts need the region too

@@ -160,6 +160,7 @@ func (tx *Tx) settleAgent(plan *servingPlan, change store.AgentChange) {
 	switch {
 	case change.Old.LatestPresence != change.New.LatestPresence:
 		trigger = store.PresenceChanged
+		tx.scheduleRetriesOfAssignee(agent)
 	case change.Old.WrapUpMs != change.New.WrapUpMs:
 		trigger = store.WrapUpEnded
 	default:
@@ -167,6 +168,9 @@ func (tx *Tx) settleAgent(plan *servingPlan, change store.AgentChange) {
 	}
 	if change.Old.Removed && !change.New.Removed {
 		tx.markAccountReservations() // a restored agent owns their contacts and accounts again
+	}
+	if change.New.Removed && isQueuedOwner(tx.State, agent) {
+		tx.refreshQueuedOwners() // the owners of their contacts' accounts take over
 	}
 	if !slices.Equal(change.Old.Regions, change.New.Regions) {
 		for team := range tx.Members.TeamsOf(agent) {
@@ -221,6 +225,10 @@ func (tx *Tx) settleTeam(plan *servingPlan, change store.TeamChange) {
 	if team.Removed {
 		return
 	}
+	tx.planNamedWaits(plan, team.Handle, store.TeamChanged)
+	if servesLongestWaiting(tx.State) {
+		tx.scheduleEscalationRetries(0) // the team's limits also bind the agents whom its steps name
+	}
 	if !team.Rotation.DrainsInBatches() {
 		tx.endDraining(team)
 	}
@@ -248,6 +256,7 @@ func teamSettings(team store.Team) store.Team {
 // settleInboxes plans every queue that is not empty, because an inbox's conversations can wait in any team.
 func (tx *Tx) settleInboxes(plan *servingPlan, inboxes []store.InboxHandle) {
 	tx.markStaleOffersIn(inboxes)
+	tx.planNamedWaits(plan, 0, store.InboxChanged)
 	tx.scheduleEscalationRetries(0)
 	for queue := range tx.Queues.All() {
 		for _, agent := range slices.Collect(tx.Members.DrainingIn(queue.Team)) {
@@ -295,7 +304,7 @@ func (tx *Tx) settleMembers() {
 		if m := tx.Members.LookupRef(key.Team, key.Agent); m != nil && isMemberStale(tx.State, m) {
 			tx.settleMember(&plan, key, trigger)
 		}
-		if tx.Conversations.Reserved.Len() > 0 {
+		if hasNamedWaits(tx.State) {
 			plan.agents = append(plan.agents, servingTarget{agent: key.Agent, trigger: trigger})
 		}
 	}

@@ -38,7 +38,7 @@ func (tx *Tx) reviewConversations() {
 		tx.markAccountReservations()
 	}
 	for _, change := range takeAll(&tx.Changes().Contacts) {
-		tx.markContactReservations(change)
+		tx.markConversations(waitsDependingOn(tx.State, change)...)
 	}
 	tx.clearCommandCause()
 	tx.settleWrittenConversations()
@@ -63,6 +63,8 @@ func (tx *Tx) settleWrittenConversations() {
 		case c == nil:
 		case c.Assignment.Cause == store.CauseOutsideHours:
 			tx.markHeldOutsideHours(c.Inbox, trigger)
+		case c.IsQueuedForNamedAgent():
+			tx.serveNamedAgentsOf(c, trigger)
 		case c.IsReserved() && reservationRecipient(tx.State, c) != 0:
 			tx.settleReservationsOf(c.Assignment.ReservedFor, trigger)
 		default:
@@ -123,6 +125,9 @@ func (tx *Tx) rerouteStranded(c *store.Conversation) {
 			tx.rerouteReservation(c)
 		}
 	})
+	if c.IsQueuedForNamedAgent() {
+		return
+	}
 	// Invariant: routing has the last word. If it ever disagreed with isStranded, another review would never end.
 	isRerouted := func(handle store.ConversationHandle) bool { return handle == c.Handle }
 	tx.Changes().Conversations = slices.DeleteFunc(tx.Changes().Conversations, isRerouted)
@@ -207,24 +212,29 @@ func (tx *Tx) markPendingWithinBudget(bot store.AgentHandle) {
 	}
 }
 
-// markContactReservations marks the contact's own reservations and, if the contact may have made someone
-// an account's owner, those of their colleagues.
-func (tx *Tx) markContactReservations(change store.ContactChange) {
-	if tx.Conversations.Reserved.Len() == 0 {
-		return
+// waitsDependingOn returns the contact's own conversations and, if the contact may have made someone an account's owner, the
+// waiting ones of their colleagues.
+func waitsDependingOn(s *store.State, change store.ContactChange) (handles []store.ConversationHandle) {
+	if s.Conversations.Reserved.Len() == 0 && (s.Queues.Len() == 0 || !servesLongestWaiting(s)) {
+		return nil
 	}
 	for _, contact := range []*store.Contact{change.Old, change.New} {
-		if contact != nil && contact.Owner != 0 && mayChangeAccountOwner(tx.State, change) {
-			tx.markConversations(reservationsDependingOn(tx.State, contact)...)
+		if contact != nil && contact.Owner != 0 && mayChangeAccountOwner(s, change) {
+			handles = append(handles, reservationsDependingOn(s, contact)...)
 		}
 	}
-	contact := cmp.Or(change.Old, change.New).Handle
-	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
+	return append(handles, liveConversationsOf(s, cmp.Or(change.Old, change.New).Handle)...)
+}
+
+// liveConversationsOf returns the conversations of a contact that are not closed.
+func liveConversationsOf(s *store.State, contact store.ContactHandle) (handles []store.ConversationHandle) {
+	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
 		if key.Contact != contact {
-			return
+			break
 		}
-		tx.markConversations(key.Handle)
+		handles = append(handles, key.Handle)
 	}
+	return handles
 }
 
 func mayChangeAccountOwner(s *store.State, change store.ContactChange) bool {
@@ -235,6 +245,7 @@ func mayChangeAccountOwner(s *store.State, change store.ContactChange) bool {
 
 // markAccountReservations marks the reservations that can rest on any account's owner.
 func (tx *Tx) markAccountReservations() {
+	tx.refreshQueuedOwners()
 	for _, class := range reservationClasses(tx.State) {
 		if class.Cause == store.CauseAccountOwnerAbsent || class.Cause == store.CauseOwnerWrapUp {
 			tx.markReservationClass(class)

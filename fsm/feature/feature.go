@@ -520,6 +520,13 @@ const (
 	HeldReferencesStay Feature = 16 // An edit may keep a deleted owner, inbox or team, or a bot that is no longer one.
 )
 
+// Level 17: queue order.
+const (
+	LongestWaitingFirst   Feature = 17 // A free agent also takes what waits for them as owner, deputy, fallback or by an escalation.
+	PutBackInPlace        Feature = 17 // An undo and a supervisor's requeue keep the customer's place.
+	OwnersGetWaitingLeads Feature = 17 // A new owner gets the contact's waiting leads before anything is routed again.
+)
+
 // Level 17: skill levels.
 const (
 	NewWaitsRelaxAnew Feature = 17 // After an escalation's offer has ended, skills are relaxed only as far as the new wait allows.

@@ -169,15 +169,15 @@ func (r *historyReader) completeStart(p store.StartingPoint, progress ProgressFu
 			}
 		}
 	}
-	var reserved []store.Conversation
+	var waiting []store.Conversation
 	for c := range s.Conversations.All() {
-		if r.contacts[c.Contact] = true; c.IsReserved() {
-			reserved = append(reserved, c)
+		if r.contacts[c.Contact] = true; c.IsReserved() || c.Assignment.State == store.StateWaiting {
+			waiting = append(waiting, c)
 		}
 	}
 	err := r.putContacts(s, p.Seq, progress.Subrange(0.5, 1))
-	for _, c := range reserved {
-		c.Assignment.Company = fsm.ReservationCompanyHashes(s, &c, c.Assignment.Cause)
+	for _, c := range waiting {
+		fsm.UpdateAwaitedOwner(s, &c)
 		s.Conversations.Put(c)
 	}
 	return err

@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/domains"
 )
 
-// A companyKey is a key in the index of reserved conversations by the traits of their contacts.
+// A companyKey is a key in the index of reserved and queued conversations by the traits of their contacts.
 type companyKey struct {
 	companyHash uint32
 	handle      ConversationHandle
@@ -20,10 +20,10 @@ var companyKeys = newNumberPacking(
 	func(n NumberKey) companyKey { return companyKey{uint32(n.a), ConversationHandle(n.b)} })
 
 func (c *Conversation) companyKeys() (keys []companyKey) {
-	if c == nil || !c.IsReserved() {
+	if c == nil || c.Assignment.Company == nil || !c.IsReserved() && c.Assignment.State != StateWaiting {
 		return nil
 	}
-	for text := range strings.FieldsSeq(c.Assignment.Company) {
+	for text := range strings.FieldsSeq(*c.Assignment.Company) {
 		trait, _ := strconv.ParseUint(text, 16, 32)
 		keys = append(keys, companyKey{uint32(trait), c.Handle})
 	}
@@ -47,7 +47,10 @@ func (s *State) ContactCompanyHashes(contact *Contact) string {
 	return string(traits)
 }
 
-// ReservationsOfAccounts returns, in handle order, the reserved conversations whose contacts may
+// HasWaitsByCompany reports whether ReservationsOfAccounts can find anything.
+func (t Conversations) HasWaitsByCompany() bool { return t.byCompany.Len() > 0 }
+
+// ReservationsOfAccounts returns, in handle order, the reserved and queued conversations whose contacts may
 // belong to one of the accounts.
 func (s *State) ReservationsOfAccounts(accounts []AccountMembership) (handles []ConversationHandle) {
 	var traits []uint32

@@ -13,7 +13,7 @@ type ChangeLog struct {
 	Memberships   []Membership // added or deleted
 	Members       []Membership // changed otherwise
 	Contacts      []ContactChange
-	Conversations []ConversationHandle // reserved, with a bot, or held outside office hours
+	Conversations []ConversationHandle // waiting for a named agent, with a bot, or held outside office hours
 
 	FormerOwners []FormerOwner // not yet published; see fsm.fillContactRecord
 
@@ -148,7 +148,8 @@ func (l *ChangeLog) addFormerOwner(old, row *Contact) {
 }
 
 func (l *ChangeLog) addConversation(row *Conversation) {
-	if l != nil && (row.IsReserved() || row.IsPendingWithAssignee() || row.Assignment.Cause == CauseOutsideHours) {
+	awaitsOneAgent := row.IsReserved() || row.IsQueuedForNamedAgent()
+	if l != nil && (awaitsOneAgent || row.IsPendingWithAssignee() || row.Assignment.Cause == CauseOutsideHours) {
 		l.Conversations = append(l.Conversations, row.Handle)
 	}
 }

@@ -1773,6 +1773,16 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(101)
 		WriteNumber(w, &v.AwaitsAccount)
 	}
+	if v.QueuedOwner != 0 {
+		fields++
+		w.Field(102)
+		WriteNumber(w, &v.QueuedOwner)
+	}
+	if v.IsPutBackInPlace {
+		fields++
+		w.Field(103)
+		WriteBool(w, &v.IsPutBackInPlace)
+	}
 	if v.FormerAssignees != nil {
 		fields++
 		w.Field(170)
@@ -1921,6 +1931,10 @@ func readConversation(r *CodeReader, v *Conversation) {
 			}
 		case 101:
 			ReadNumber(r, &v.AwaitsAccount)
+		case 102:
+			ReadNumber(r, &v.QueuedOwner)
+		case 103:
+			ReadBool(r, &v.IsPutBackInPlace)
 		case 170:
 			if ReadPointer(r, &v.FormerAssignees) {
 				ReadLength(r, &(*v.FormerAssignees))
@@ -2019,10 +2033,12 @@ func writeAssignment(w *CodeWriter, v *Assignment) {
 		w.Field(35)
 		WriteBool(w, &v.ReturnsToOwner)
 	}
-	if v.Company != "" {
+	if v.Company != nil {
 		fields++
 		w.Field(140)
-		WriteText(w, &v.Company)
+		if WriteNull(w, v.Company == nil) {
+			WriteText(w, &(*v.Company))
+		}
 	}
 	w.End(at, fields)
 }
@@ -2061,7 +2077,9 @@ func readAssignment(r *CodeReader, v *Assignment) {
 		case 35:
 			ReadBool(r, &v.ReturnsToOwner)
 		case 140:
-			ReadText(r, &v.Company)
+			if ReadPointer(r, &v.Company) {
+				ReadText(r, &(*v.Company))
+			}
 		default:
 			r.OK = false
 		}

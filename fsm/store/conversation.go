@@ -68,6 +68,11 @@ type Conversation struct {
 	// only Inbox. Here it fills padding.
 	FormInboxes InboxListHandle `cbor:"230,keyasint,omitempty" since:"11"`
 
+	// QueuedOwner is the owner of the contact or account while the conversation is queued. An index cannot ask the contact.
+	QueuedOwner AgentHandle `cbor:"102,keyasint,omitempty" since:"17"`
+	// IsPutBackInPlace says that an undo or a supervisor's requeue has kept its place, and TakenFrom serves others first.
+	IsPutBackInPlace bool `cbor:"103,keyasint,omitempty" since:"17"`
+
 	FormerAssignees *[]AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: earlier assignees, sorted; copy on write; a pointer, to keep the row small
 }
 
@@ -118,9 +123,9 @@ type Assignment struct {
 	Offered     AgentHandle `cbor:"32,keyasint,omitempty"` // recipient of the open offer
 	NextLapMs   int64       `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
 
-	// Company holds the traits of the contact's company while the conversation is reserved for an
-	// agent who may own it, so that a change to an account finds the reservations that it affects.
-	Company string `cbor:"140,keyasint,omitempty" since:"10"`
+	// Company holds the traits of the contact's company while the conversation may be waiting for the company's owner, so
+	// that a change to an account finds the conversations that it affects. It is a pointer, to keep the row small.
+	Company *string `cbor:"140,keyasint,omitempty" since:"10"`
 
 	FallbackProgress // 20 to 22: while waiting
 }
@@ -161,6 +166,7 @@ type Conversations struct {
 
 	Waits              WaitIndex
 	BlockedEscalations Index[PhaseKey, Conversation] // by team
+	NamedWaits         namedWaitIndexes
 
 	changes *ChangeLog
 }
@@ -180,8 +186,11 @@ func (p QueueKey) Compare(other QueueKey) int {
 }
 
 // QueueKey returns the position in queue order of a conversation that has a QueueSeq.
-func (c Conversation) QueueKey() QueueKey {
-	return QueueKey{c.Assignment.Team, math.MaxUint8 - c.Priority, c.Assignment.QueueSeq, c.Handle}
+func (c Conversation) QueueKey() QueueKey { return c.QueueKeyAt(c.Priority, c.Assignment.QueueSeq) }
+
+// QueueKeyAt returns the position in queue order that c has with a priority and a QueueSeq.
+func (c *Conversation) QueueKeyAt(priority uint8, seq uint64) QueueKey {
+	return QueueKey{c.Assignment.Team, math.MaxUint8 - priority, seq, c.Handle}
 }
 
 // A ContactInboxKey is a key in the index of conversations by contact and inbox.
@@ -231,6 +240,7 @@ func newConversations() Conversations {
 		newIndex(phaseKeys, func(c *Conversation) (PhaseKey, bool) {
 			return PhaseKey{Owner: uint32(c.Assignment.Team), Handle: c.Handle}, c.HasBlockedEscalation()
 		}),
+		newNamedWaitIndexes(),
 		nil,
 	}
 }
@@ -252,6 +262,7 @@ func (t Conversations) clone() Conversations {
 		t.counts.clone(),
 		t.Waits.clone(),
 		cloneIndex(t.BlockedEscalations),
+		t.NamedWaits.clone(),
 		nil,
 	}
 }
@@ -287,6 +298,7 @@ func (t Conversations) reindex(old, row *Conversation) {
 	t.counts.reindex(old, row)
 	t.Waits.reindex(&t.ListIndexes, old, row)
 	t.BlockedEscalations.reindex(old, row)
+	t.NamedWaits.reindex(old, row)
 }
 
 // LatestInInbox returns the conversation that a new message from the contact in the inbox belongs to:

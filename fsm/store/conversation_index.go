@@ -217,7 +217,7 @@ type unqueuedIndexes struct {
 	ReservedByPriority Index[ReservedQueueKey, Conversation] // like Reserved, in queue order
 	OutsideHours       Index[OfficeHoursKey, Conversation]   // open and waiting for the inbox's office hours
 
-	byCompany Index[companyKey, Conversation] // reserved, by each trait in Assignment.Company
+	byCompany Index[companyKey, Conversation] // reserved or queued, by each trait in Assignment.Company
 	pending   Index[pendingKey, Conversation] // pending, by assignee and in queue order
 }
 

@@ -107,7 +107,7 @@ type Escalation struct {
 	// first offer, or 0.
 	SinceMs         int64  `cbor:"5,keyasint,omitempty"`
 	OfferedMs       int64  `cbor:"6,keyasint,omitempty"`
-	Seq             uint64 `cbor:"7,keyasint,omitempty"` // Seq of the opening, for queue order; 0: read it from Opening
+	Seq             uint64 `cbor:"7,keyasint,omitempty"` // position in queue order while Blocked; before that, of the opening
 	AssignmentCount uint8  `cbor:"8,keyasint,omitempty"` // assignments since it was opened; saturates at 255
 	Seen            bool   `cbor:"9,keyasint,omitempty"` // the assignee has accepted, read or replied
 

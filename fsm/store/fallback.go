@@ -19,6 +19,10 @@ type FallbackProgressKey struct {
 // MaxFallbackSteps limits the length of a fallback chain.
 const MaxFallbackSteps = 8
 
+// AwaitingFallbackAgent is the Step of a conversation whose chain's agent could not take it when that step was due. An agent
+// is always the last step.
+const AwaitingFallbackAgent = MaxFallbackSteps
+
 // FallbackSettings is one step of a fallback chain, which defines what happens when no member is
 // eligible.
 type FallbackSettings struct {
@@ -201,7 +205,7 @@ func (c FallbackChain) NumberedSteps() []NumberedFallbackStep {
 
 // NextFallbackStep returns the next fallback step for p and when it is due. If the chain has been
 // shortened, that is its last step. A removed team has no steps, because their targets may be
-// gone too.
+// gone too. A step that awaits its agent has run already.
 func (s *State) NextFallbackStep(p FallbackProgress) (step NumberedFallbackStep, dueMs int64, ok bool) {
 	team, _ := s.Teams.Get(p.Chain)
 	steps := team.Rotation.NumberedSteps()
@@ -209,5 +213,14 @@ func (s *State) NextFallbackStep(p FallbackProgress) (step NumberedFallbackStep,
 		return step, 0, false
 	}
 	step = steps[min(int(p.Step), len(steps)-1)]
-	return step, p.StepMs + step.AfterMs, true
+	return step, p.StepMs + step.AfterMs, p.Step != AwaitingFallbackAgent || step.To != FallbackAgent
+}
+
+// AwaitedFallbackStep returns the step for whose agent a conversation at p waits.
+func (s *State) AwaitedFallbackStep(p FallbackProgress) (step NumberedFallbackStep, isAwaited bool) {
+	if p.Step != AwaitingFallbackAgent {
+		return step, false
+	}
+	step, _, _ = s.NextFallbackStep(p)
+	return step, step.To == FallbackAgent
 }

@@ -26,6 +26,9 @@ func (c *Conversation) QueueLine() QueueLine {
 	if c.NeedsAccount() {
 		requires += c.ticketLine()
 	}
+	if c.IsPutBackInPlace {
+		requires += ";from=" + strconv.FormatUint(uint64(c.TakenFrom), 10)
+	}
 	return QueueLine{c.Inbox, c.RepliesTo.Inbox, requires}
 }
 

@@ -48,7 +48,7 @@ type ReplayDetails struct {
 
 // RoutingRow returns c without the fields that an erasure or retention must be able to delete.
 func (c Conversation) RoutingRow() Conversation {
-	c.ID, c.Tags, c.Attributes, c.Assignment.Company = "", nil, nil, ""
+	c.ID, c.Tags, c.Attributes, c.Assignment.Company = "", nil, nil, nil
 	return c
 }
 

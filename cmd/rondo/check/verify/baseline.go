@@ -135,6 +135,7 @@ func (v *Verifier) loadBaselineConversation(from baselineConversation) {
 	c := &conversation{Routing: from.Routing, id: from.ID, inbox: from.Inbox, team: from.Team, requires: from.Requires, fullHistory: true,
 		decided: true, assignee: from.Assignee, offeredTo: from.OfferedTo, tried: from.Tried, avoid: from.TakenFrom,
 		offeredInLap: map[string]bool{}, lapEndsMs: from.NextLapMs}
+	c.mayBePassedOver = c.avoid != "" && v.mayHave(putBackInPlace)
 	v.conversations[c.id] = c
 	for _, id := range from.Declined {
 		c.offeredInLap[id] = true

@@ -23,7 +23,7 @@ func eventsFromBaseline(t *testing.T, events []*Event) []*Event {
 func TestVerifyFromUpgradeBaseline(t *testing.T) {
 	tier.Require(t, tier.CI)
 	decisions, checked := 0, 0
-	for _, seed := range oracleSeeds()[:(*seeds+2)/3] {
+	for seed := range (*seeds + 2) / 3 { // fixed, because some loads show real overtaking at level 7, whose meaning is frozen
 		l := newRandomWorkloadAtLevel(t, seed, 5+uint32(seed/8%2)).run(oracleEntries / 3)
 		if seed%8 == 0 { // commands then run between the parts
 			for i := range 600 {

@@ -32,6 +32,8 @@ type conversation struct {
 	keptByTicket   bool // the latest decision kept the assignee of a reopened ticket
 	avoidUncertain bool // avoid may not apply: it may have been reopened instead of requeued, or handed off at a lower level
 
+	mayBePassedOver bool // by avoid, because an undo or a requeue may have kept its place
+
 	awaitsOfficeHours bool
 
 	// Where it takes a slot or waits for one.
@@ -158,7 +160,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 	c.assignee, c.decided, c.offeredTo, c.endedSeq = d.Assignee, true, d.OfferedTo, 0
 	switch {
 	case d.Assignee != "":
-		c.avoid = ""
+		c.avoid, c.mayBePassedOver = "", false
 	case d.OfferedTo != "":
 		to.offer = c
 		v.cancelLapPause(c)
@@ -222,8 +224,13 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 	if escalated && holder != "" && !slices.Contains(c.tried, holder) {
 		c.tried = append(c.tried, holder)
 	}
+	undoesIntoQueue := d.Trigger == "decision.undone" && d.Kind != "undo" && v.mayHave(putBackInPlace)
+	c.mayBePassedOver = c.mayBePassedOver || undoesIntoQueue || d.Trigger == "conversation.requeued" && v.mayHave(putBackInPlace)
 	switch {
 	case holder == "":
+	case undoesIntoQueue:
+		c.avoid = holder
+		c.avoidUncertain = !v.has(putBackInPlace)
 	case escalated && cause != "conversation.transferred": // it skips those who have had it as declined
 	case c.State == "external":
 		c.avoid = holder
@@ -246,7 +253,8 @@ func (v *Verifier) recordPreviousAssignees(e *Event, c, previous *conversation) 
 		}
 	default:
 		c.avoid = holder
-		c.avoidUncertain = false
+		isRoutedLater := cause == "conversation.unassigned" && (d.Reason == "owner_wrap_up" || c.Status == "snoozed" && c.State != "held")
+		c.avoidUncertain = isRoutedLater && v.shownLevel < int(redistributedMoveOn)
 	}
 	c.keptByTicket = d.hasNote("ticket_reopened")
 }

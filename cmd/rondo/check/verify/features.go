@@ -17,6 +17,7 @@ const (
 	refundCreditNeedsRival      feature = 10 // A refund's credit is spent only if another member could take the turn.
 	ignoredSkipStaysPending     feature = 10 // A planned skip stays pending if no one else could take the turn.
 	totalsResetOnChange         feature = 10 // Another strategy, period or time zone clears the totals.
+	redistributedMoveOn         feature = 11 // A redistributed conversation avoids its former assignee, also after a snooze or a wait.
 	leadsFollowAccess           feature = 12 // The access list of a form's inbox applies to a lead without an inbox.
 	sharedMornings              feature = 13 // Simultaneous presence changes precede any turn, and every backlog is queued.
 	languageVariants            feature = 14 // An agent with es also has es-MX and es_419.
@@ -27,6 +28,8 @@ const (
 	languageNames               feature = 16 // An agent with de also has German and Deutsch.
 	nextRepeats                 feature = 17 // An escalation to the next agent runs again for each silent assignee.
 	regionSpellings             feature = 17 // A region matches in any case, and by its country if no member has it.
+	longestWaitingFirst         feature = 17 // A queued customer also waits for their owner and their fallback agent.
+	putBackInPlace              feature = 17 // After an undo or a supervisor's requeue, the former assignee serves others first.
 	ownersServeInbox            feature = 17 // A contact's owner must be an inbox member, and have the required language and skills.
 	peopleTakeOver              feature = 17 // A pending conversation can be claimed from its bot, and the bot's transfer hands it off.
 	fullBotsBypassed            feature = 17 // An inbox's bot gets no new conversation at its own limit.

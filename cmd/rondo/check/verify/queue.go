@@ -13,7 +13,7 @@ type subqueueKey struct {
 	requires          string
 	ticket            string // see ticketLine
 	override          Override
-	only              *conversation // one that some agents have declined has a line of its own
+	only              *conversation // one that some agents have declined or pass over has a line of its own
 }
 
 // A subqueue is a heap of queued conversations, in serving order.
@@ -45,7 +45,7 @@ func (c *conversation) compare(other *conversation) int {
 func (v *Verifier) enqueue(c *conversation) {
 	c.queue = v.team(c.team)
 	c.subqueueKey = subqueueKey{c.inbox, c.ReplyInbox, c.FormInbox, c.requires.restrictionText(), c.ticketLine(), c.Override, nil}
-	if len(c.offeredInLap) > 0 {
+	if len(c.offeredInLap) > 0 || c.mayBePassedOver {
 		c.subqueueKey.only = c
 	}
 	if c.queue.subqueues[c.subqueueKey] == nil {
@@ -81,7 +81,8 @@ func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool
 	known = t.queueKnown
 	for _, l := range t.subqueues {
 		w := (*l)[0]
-		if before != nil && w.compare(before) >= 0 {
+		isPassedOver := w.mayBePassedOver && w.avoid == m.id
+		if before != nil && (w.compare(before) >= 0 || isPassedOver) {
 			continue
 		}
 		s := v.eligibilityOf(m, w)
@@ -139,7 +140,7 @@ func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
 		return previous.reservedAt
 	case e.Type == "decision.undone":
 		return previous.restoredAt
-	case previous.isPutBack() && comesFromQueue && v.mayHave(owedKeepPlace):
+	case comesFromQueue && (previous.isPutBack() && v.mayHave(owedKeepPlace) || c.mayBePassedOver):
 		return c.openedAt
 	default:
 		return e.Data.Seq

@@ -48,6 +48,34 @@ func TestOvertakingByReservedConversationIsFound(t *testing.T) {
 	}
 }
 
+// TestOvertakingOfWhoWaitsForANamedAgentIsFound relabels a level 16 history as level 17, which forbids it.
+func TestOvertakingOfWhoWaitsForANamedAgentIsFound(t *testing.T) {
+	for name, setting := range map[string]fsm.Command{
+		"owner": fsm.PutContact{ID: "kim", Name: "Kim", Owner: "sam"},
+		"fallback": fsm.PutTeam{ID: "care", Name: "C", Members: []fsm.TeamMember{{Agent: "dan"}},
+			Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "agent", Agent: "sam"}}},
+	} {
+		for _, level := range []uint32{16, 17} {
+			c := newTestCluster(t, level)
+			c.mustApply(putAgent("dan"), fsm.PutAgent{ID: "sam", Name: "Sam", Limits: &fsm.LimitSettings{Open: new(uint32(1))}},
+				fsm.PutPresence{Agent: "sam", Status: "available"}, fsm.PutContact{ID: "kim", Name: "Kim"}, fsm.PutContact{ID: "p", Name: "P"},
+				fsm.PutTeam{ID: "care", Name: "C", Members: []fsm.TeamMember{{Agent: "dan"}}},
+				fsm.PutTeam{ID: "experts", Name: "E", Members: []fsm.TeamMember{{Agent: "sam"}}},
+				fsm.PutInbox{ID: "care", Name: "C", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "care"}},
+				fsm.PutInbox{ID: "experts", Name: "E", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "experts"}}, setting)
+			c.mustApply(fsm.OpenConversation{ID: "busy", Inbox: "experts", Contact: "p"},
+				fsm.OpenConversation{ID: "older", Inbox: "care", Contact: "kim"}, fsm.OpenConversation{ID: "younger", Inbox: "experts", Contact: "p"})
+			c.mustApply(fsm.CloseConversation{Conversation: "busy"}, fsm.BeginCheckpoint{})
+			events := c.events()
+			events[1].Data.FoundedAt = 17 // the first numbered event
+			r := verifyEvents(events)
+			if isFound := !r.OK && strings.Contains(r.First.String(), "overtook older"); isFound != (level == 16) || level == 17 && !r.OK {
+				t.Errorf("%s at level %d: %s: %v", name, level, r.Summary(), r.First)
+			}
+		}
+	}
+}
+
 func TestKeptPlaceIsChecked(t *testing.T) {
 	c := newTestCluster(t, store.MaxFeatureLevel)
 	c.mustApply(putAgent("ana"), fsm.PutPresence{Agent: "ana", Status: "available"},
@@ -74,7 +102,10 @@ func TestKeptPlaceIsChecked(t *testing.T) {
 
 // TestOracleAcrossUpgrade checks that an upgrade with waiting conversations raises no false alarm, before or after.
 func TestOracleAcrossUpgrade(t *testing.T) {
-	regressions := []uint64{7020} // an undo restores a place in the queue, and leads to an offer
+	regressions := []uint64{
+		7020,  // an undo restores a place in the queue, and leads to an offer
+		20062, // before level 11, a snoozed conversation does not avoid the agent whom it was taken from
+	}
 	for _, seed := range append(regressions, oracleSeeds()[:*seeds/4]...) {
 		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)
 		l.mustApply(fsm.RaiseSemantics{To: store.MaxFeatureLevel})

@@ -5,12 +5,13 @@ import (
 	"slices"
 )
 
-// A reservation is a conversation's wait for its contact's owner or its inbox's default assignee. Events do not
-// say for whom a conversation waits as an account's owner, so such a wait is not followed.
+// A reservation is a conversation's wait for its contact's owner, its inbox's default assignee or its team's fallback agent.
+// Events do not say for whom a conversation waits as an account's owner, so such a wait is not followed.
 type reservation struct {
 	conversation *conversation
 	agent        *agent
-	contact      string // "": it waits for the default assignee
+	contact      string      // "": it does not wait for an owner
+	queuedUnder  *TeamConfig // of its team, if it is also queued; a change may have ended the wait for the agent
 }
 
 // A reservationOvertake is an assignment of newer work to an agent who could take a conversation that waited
@@ -27,10 +28,16 @@ func (v *Verifier) trackReservation(e *Event, c *conversation) {
 		delete(v.reservations[c.reservation.agent], c)
 		c.reservation = nil
 	}
-	if d == nil || c.reservedAt == 0 || c.inbox == "" || !v.has(strictQueueOrder) {
+	hasHadNoAgent := c.avoid == "" && len(c.offeredInLap) == 0
+	isQueued := c.State == "waiting" && hasHadNoAgent && !c.Lead && v.has(longestWaitingFirst) && v.team(c.team).unknownConfigReason() == ""
+	if d == nil || c.reservedAt == 0 && !isQueued || c.inbox == "" || !v.has(strictQueueOrder) {
 		return
 	}
 	switch owner := v.statedOwner(e.Data.Contact); {
+	case isQueued && v.isRefusedByOwnFallback(d, c):
+		c.reservation = &reservation{conversation: c, agent: v.agent(v.team(c.team).fallbackAgent())}
+	case isQueued && (!d.hasNote("owner_absent") || d.Rule != ""):
+		return
 	case d.Reason == "mode" && len(d.Skipped) == 1:
 		c.reservation = &reservation{conversation: c, agent: v.agent(d.Skipped[0].Agent)}
 	case d.Reason != "mode" && owner != "" && d.Kind == "waiting":
@@ -38,10 +45,38 @@ func (v *Verifier) trackReservation(e *Event, c *conversation) {
 	default:
 		return
 	}
+	if isQueued {
+		c.reservation.queuedUnder = v.team(c.team).config
+	}
 	if v.reservations[c.reservation.agent] == nil {
 		v.reservations[c.reservation.agent] = map[*conversation]struct{}{}
 	}
 	v.reservations[c.reservation.agent][c] = struct{}{}
+}
+
+// fallbackAgent returns the agent of the team's fallback, or "".
+func (t *team) fallbackAgent() (id string) {
+	if t.config != nil {
+		for step := t.config.Rotation.Fallback; step != nil; step = step.Then {
+			id = step.Agent
+		}
+	}
+	return id
+}
+
+// isRefusedByOwnFallback reports whether d leaves c queued because the fallback agent of its team is at a limit. A decision does not
+// say whose chain it runs, so no other team may name that agent.
+func (v *Verifier) isRefusedByOwnFallback(d *Decision, c *conversation) bool {
+	own := v.team(c.team)
+	if d.FallbackStep == nil || len(d.Skipped) == 0 || own.members[own.fallbackAgent()] != nil {
+		return false
+	}
+	for _, t := range v.teams {
+		if t != own && (t.config == nil || t.fallbackAgent() == own.fallbackAgent()) {
+			return false
+		}
+	}
+	return d.Skipped[len(d.Skipped)-1].Agent == own.fallbackAgent()
 }
 
 // statedOwner returns a contact's owner if the events name one who has not been removed.
@@ -71,6 +106,9 @@ func (v *Verifier) noteReservationOvertake(e *Event, c *conversation, a *agent) 
 }
 
 func (v *Verifier) isReservationCurrent(r *reservation) bool {
+	if r.queuedUnder != nil && r.queuedUnder != v.team(r.conversation.team).config {
+		return false
+	}
 	return r.conversation.reservation == r && (r.contact == "" || v.statedOwner(r.contact) == r.agent.id)
 }
 

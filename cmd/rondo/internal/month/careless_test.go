@@ -314,7 +314,8 @@ func (o *office) checkHealthyWeeks() {
 	codes := map[string]int{}
 	for start := time.Duration(0); start < o.lastWeek().from; start += week {
 		healthy := period{start, start + week}
-		if o.hasShutdown && shutdown.contains(start) || o.isUpgraded && start < upgradeTime {
+		opensWithBacklog := o.hasClosure && closure.contains(start-week) && o.statuses == setByShifts // the closure's leads are queued
+		if o.hasShutdown && shutdown.contains(start) || o.isUpgraded && start < upgradeTime || opensWithBacklog {
 			continue
 		}
 		if o.hasShutdown && healthy.contains(shutdown.from) {
