@@ -60,7 +60,7 @@ func allTools() []tool {
 		name: "response_times",
 		description: "Show how long customers waited in a period for an agent and for the first reply, " +
 			"each as median, 95th percentile and maximum, and the service level.",
-		operations: "reportWaiting", inputs: "from to team inbox zone hours compare by",
+		operations: "reportWaiting", inputs: "from to team inbox tag language zone hours compare by",
 		run: showResponseTimes,
 	}, {
 		name: "agents",
