@@ -458,7 +458,7 @@ paths:
                 teams:
                   - sales
                 open: 0
-                revision: 40
+                revision: 41
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -2656,7 +2656,7 @@ paths:
                     webhook: true
                     slack: false
                     email: false
-                revision: 38
+                revision: 39
                 chosen: {}
         "400":
           $ref: '#/components/responses/Invalid'
@@ -2816,7 +2816,7 @@ paths:
                     webhook: true
                     slack: false
                     email: false
-                revision: 38
+                revision: 39
                 chosen: {}
         "400":
           $ref: '#/components/responses/Invalid'
@@ -3816,7 +3816,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 40
+                revision: 41
                 at: "2026-11-21T09:00:00.370Z"
                 actor: system:anonymous
                 asserted: false
@@ -3865,7 +3865,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/agents/mallory/revisions/40
+          source: curl http://127.0.0.1:4600/v1/agents/mallory/revisions/41
   /v1/agents/{id}/revisions/{revision}/diff:
     get:
       operationId: diffAgentRevisions
@@ -3919,7 +3919,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 40
+                revision: 41
                 against: 3
                 changes:
                   - pointer: /fields/desk
@@ -3955,7 +3955,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/agents/mallory/revisions/40/diff
+          source: curl http://127.0.0.1:4600/v1/agents/mallory/revisions/41/diff
   /v1/agents/{id}/sessions:
     delete:
       operationId: signOutAgent
@@ -4163,7 +4163,7 @@ paths:
                 teams:
                   - sales
                 open: 0
-                revision: 40
+                revision: 41
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -4660,7 +4660,7 @@ paths:
                   count_manual: true
                   count_owned: true
                   max_catch_up: 5
-                revision: 42
+                revision: 43
                 when_away: keep
                 dwell_seconds: 0
                 unassign_on_close: false
@@ -6093,7 +6093,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 108
+                revision: 109
                 at: "2026-11-21T09:00:01.010Z"
                 actor: system:anonymous
                 asserted: false
@@ -6176,7 +6176,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/108
+          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/109
   /v1/teams/{id}/revisions/{revision}/diff:
     get:
       operationId: diffTeamRevisions
@@ -6230,8 +6230,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 108
-                against: 42
+                revision: 109
+                against: 43
                 changes:
                   - pointer: /members/0
                     before:
@@ -6281,7 +6281,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/108/diff
+          source: curl http://127.0.0.1:4600/v1/teams/sales/revisions/109/diff
   /v1/teams/{id}/rotation:
     get:
       operationId: getRotation
@@ -7715,7 +7715,7 @@ paths:
                 excluded: []
                 previews: false
                 reply_url: null
-                revision: 43
+                revision: 44
                 warnings:
                   - code: team_unavailable
                     detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
@@ -8172,7 +8172,7 @@ paths:
                 excluded: []
                 previews: false
                 reply_url: null
-                revision: 26
+                revision: 27
                 warnings:
                   - code: team_unavailable
                     detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
@@ -8721,7 +8721,7 @@ paths:
                 excluded: []
                 previews: false
                 reply_url: null
-                revision: 27
+                revision: 28
                 warnings:
                   - code: team_unavailable
                     detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
@@ -9520,7 +9520,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 109
+                revision: 110
                 at: "2026-11-21T09:00:01.010Z"
                 actor: system:anonymous
                 asserted: false
@@ -9592,7 +9592,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/109
+          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/110
   /v1/inboxes/{id}/revisions/{revision}/diff:
     get:
       operationId: diffInboxRevisions
@@ -9646,8 +9646,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 109
-                against: 43
+                revision: 110
+                against: 44
                 changes:
                   - pointer: /access/0
                     before:
@@ -9695,7 +9695,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/109/diff
+          source: curl http://127.0.0.1:4600/v1/inboxes/sms/revisions/110/diff
   /v1/contacts:
     get:
       operationId: listContacts
@@ -10077,7 +10077,7 @@ paths:
                 blocked: false
                 erased_at: null
                 qualified_at: null
-                revision: 44
+                revision: 45
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -10809,7 +10809,7 @@ paths:
                 blocked: false
                 erased_at: null
                 qualified_at: null
-                revision: 35
+                revision: 36
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -11423,7 +11423,7 @@ paths:
                 blocked: false
                 erased_at: null
                 qualified_at: null
-                revision: 24
+                revision: 25
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -11558,7 +11558,7 @@ paths:
                 blocked: false
                 erased_at: null
                 qualified_at: "2026-11-21T09:00:00.500Z"
-                revision: 53
+                revision: 54
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -11744,7 +11744,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 62
+                revision: 63
                 at: "2026-11-21T09:00:00.590Z"
                 actor: system:anonymous
                 asserted: false
@@ -11793,7 +11793,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/contacts/ben/revisions/62
+          source: curl http://127.0.0.1:4600/v1/contacts/ben/revisions/63
   /v1/contacts/{id}/revisions/{revision}/diff:
     get:
       operationId: diffContactRevisions
@@ -11847,8 +11847,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 62
-                against: 53
+                revision: 63
+                against: 54
                 changes:
                   - pointer: /owner
                     before: null
@@ -11881,7 +11881,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/contacts/ben/revisions/62/diff
+          source: curl http://127.0.0.1:4600/v1/contacts/ben/revisions/63/diff
   /v1/contacts/{id}/tags/{tag}:
     put:
       operationId: putContactTag
@@ -11963,7 +11963,7 @@ paths:
                 blocked: false
                 erased_at: null
                 qualified_at: null
-                revision: 35
+                revision: 36
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -14056,7 +14056,7 @@ paths:
                   service_level: null
                   queue_position: null
                   estimated_wait_seconds: null
-                  revision: 34
+                  revision: 35
                   assignment:
                     state: null
                     reason: null
@@ -14672,7 +14672,7 @@ paths:
                   service_level: null
                   queue_position: null
                   estimated_wait_seconds: null
-                  revision: 68
+                  revision: 69
                   assignment:
                     state: assigned
                     reason: null
@@ -14897,7 +14897,7 @@ paths:
                   service_level: null
                   queue_position: null
                   estimated_wait_seconds: null
-                  revision: 69
+                  revision: 70
                   assignment:
                     state: assigned
                     reason: null
@@ -15097,7 +15097,7 @@ paths:
                   service_level: null
                   queue_position: 1
                   estimated_wait_seconds: null
-                  revision: 29
+                  revision: 30
                   assignment:
                     state: waiting
                     reason: no_one_available
@@ -15470,7 +15470,7 @@ paths:
                   service_level: null
                   queue_position: 1
                   estimated_wait_seconds: null
-                  revision: 31
+                  revision: 32
                   assignment:
                     state: waiting
                     reason: no_one_available
@@ -15664,7 +15664,7 @@ paths:
                   service_level: null
                   queue_position: 1
                   estimated_wait_seconds: null
-                  revision: 29
+                  revision: 30
                   assignment:
                     state: waiting
                     reason: no_one_available
@@ -16251,7 +16251,7 @@ paths:
                   service_level: null
                   queue_position: null
                   estimated_wait_seconds: null
-                  revision: 32
+                  revision: 33
                   assignment:
                     state: null
                     reason: null
@@ -16978,7 +16978,7 @@ paths:
                   service_level: null
                   queue_position: null
                   estimated_wait_seconds: null
-                  revision: 33
+                  revision: 34
                   assignment:
                     state: null
                     reason: null
@@ -17176,7 +17176,7 @@ paths:
                   service_level: null
                   queue_position: null
                   estimated_wait_seconds: null
-                  revision: 34
+                  revision: 35
                   assignment:
                     state: null
                     reason: null
@@ -18948,7 +18948,7 @@ paths:
                 free_domains:
                   - mail.example
                 business_domains: []
-                revision: 66
+                revision: 67
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -19093,7 +19093,7 @@ paths:
                     owner: mallory
                     tags:
                       - enterprise
-                    revision: 65
+                    revision: 66
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -19184,7 +19184,7 @@ paths:
                   - acme.example
                 owner: mallory
                 tags: []
-                revision: 64
+                revision: 65
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -19332,7 +19332,7 @@ paths:
                 owner: mallory
                 tags:
                   - enterprise
-                revision: 65
+                revision: 66
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -19457,7 +19457,7 @@ paths:
                 owner: mallory
                 tags:
                   - enterprise
-                revision: 65
+                revision: 66
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -19641,11 +19641,11 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 65
+                  - revision: 66
                     at: "2026-11-21T09:00:00.610Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 64
+                  - revision: 65
                     at: "2026-11-21T09:00:00.600Z"
                     actor: system:anonymous
                     asserted: false
@@ -19717,7 +19717,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 65
+                revision: 66
                 at: "2026-11-21T09:00:00.610Z"
                 actor: system:anonymous
                 asserted: false
@@ -19756,7 +19756,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/accounts/acme/revisions/65
+          source: curl http://127.0.0.1:4600/v1/accounts/acme/revisions/66
   /v1/accounts/{id}/revisions/{revision}/diff:
     get:
       operationId: diffAccountRevisions
@@ -19810,8 +19810,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 65
-                against: 64
+                revision: 66
+                against: 65
                 changes:
                   - pointer: /tags/0
                     before: null
@@ -19843,7 +19843,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/accounts/acme/revisions/65/diff
+          source: curl http://127.0.0.1:4600/v1/accounts/acme/revisions/66/diff
   /v1/audit:
     get:
       operationId: listAudit
@@ -20449,7 +20449,7 @@ paths:
                       teams:
                         - sales
                       open: 0
-                      revision: 107
+                      revision: 108
                   - status: 200
                     body:
                       id: sales
@@ -20488,7 +20488,7 @@ paths:
                         count_manual: true
                         count_owned: true
                         max_catch_up: 5
-                      revision: 108
+                      revision: 109
                       when_away: keep
                       dwell_seconds: 0
                       unassign_on_close: false
@@ -20546,7 +20546,7 @@ paths:
                       excluded: []
                       previews: false
                       reply_url: null
-                      revision: 109
+                      revision: 110
                       warnings:
                         - code: team_unavailable
                           detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
@@ -21393,7 +21393,7 @@ paths:
               example:
                 days: 365
                 oldest_at: "2026-11-21T09:00:00.010Z"
-                revision: 75
+                revision: 76
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -21576,7 +21576,7 @@ paths:
                 allowed:
                   - crm.example.com
                 enabled: true
-                revision: 72
+                revision: 73
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -21762,7 +21762,7 @@ paths:
               example:
                 conversation_days: 90
                 contact_days: 730
-                revision: 76
+                revision: 77
                 closed_conversations: 0
                 deleted_contacts: 0
         "400":
@@ -22446,7 +22446,7 @@ paths:
                 used:
                   idempotency_keys: 74
                   history_mib: 0
-                revision: 77
+                revision: 78
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -23140,7 +23140,7 @@ paths:
                 preferred:
                   - eu
                   - us
-                revision: 70
+                revision: 71
                 warnings:
                   - code: unknown_region
                     detail: no node is in region "eu"; check the region setting of each node
@@ -23439,7 +23439,7 @@ paths:
               example:
                 closed_days: 365
                 archive: backups
-                revision: 74
+                revision: 75
                 forgotten: 0
                 due: 0
                 problem: null
@@ -23787,7 +23787,7 @@ paths:
                 preferred:
                   - eu
                   - us
-                revision: 71
+                revision: 72
                 warnings:
                   - code: unknown_region
                     detail: no node is in region "eu"; check the region setting of each node
@@ -24070,7 +24070,7 @@ paths:
                 $ref: '#/components/schemas/PublicURL'
               example:
                 url: https://rondo.example.com
-                revision: 73
+                revision: 74
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -24328,7 +24328,7 @@ paths:
                     address: https://rondo.example.com/v1/connectors/whatsapp/deliveries
                     address_from: cluster
                     polling: null
-                    revision: 92
+                    revision: 93
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -24430,7 +24430,7 @@ paths:
                 address: https://rondo.example.com/v1/connectors/whatsapp/deliveries
                 address_from: cluster
                 polling: null
-                revision: 91
+                revision: 92
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -24586,7 +24586,7 @@ paths:
                 address: https://rondo.example.com/v1/connectors/whatsapp/deliveries
                 address_from: cluster
                 polling: null
-                revision: 92
+                revision: 93
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -24721,7 +24721,7 @@ paths:
                 address: https://rondo.example.com/v1/connectors/whatsapp/deliveries
                 address_from: cluster
                 polling: null
-                revision: 92
+                revision: 93
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -25650,11 +25650,11 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 92
+                  - revision: 93
                     at: "2026-11-21T09:00:00.870Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 91
+                  - revision: 92
                     at: "2026-11-21T09:00:00.860Z"
                     actor: system:anonymous
                     asserted: false
@@ -25726,7 +25726,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 92
+                revision: 93
                 at: "2026-11-21T09:00:00.870Z"
                 actor: system:anonymous
                 asserted: false
@@ -25764,7 +25764,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/connectors/whatsapp/revisions/92
+          source: curl http://127.0.0.1:4600/v1/connectors/whatsapp/revisions/93
   /v1/connectors/{id}/revisions/{revision}/diff:
     get:
       operationId: diffConnectorRevisions
@@ -25818,8 +25818,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 92
-                against: 91
+                revision: 93
+                against: 92
                 changes:
                   - pointer: /name
                     before: WhatsApp
@@ -25851,7 +25851,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/connectors/whatsapp/revisions/92/diff
+          source: curl http://127.0.0.1:4600/v1/connectors/whatsapp/revisions/93/diff
   /v1/connectors/{id}/set-aside:
     get:
       operationId: listSetAside
@@ -26549,7 +26549,7 @@ paths:
                   field: contact.tags
                   op: has
                   value: lead
-                revision: 51
+                revision: 52
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -26627,7 +26627,7 @@ paths:
                   field: contact.tags
                   op: has
                   value: lead
-                revision: 51
+                revision: 52
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -27476,7 +27476,7 @@ paths:
                 members:
                   - agent: mallory
                 teams: []
-                revision: 41
+                revision: 42
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -28008,7 +28008,7 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 41
+                  - revision: 42
                     at: "2026-11-21T09:00:00.380Z"
                     actor: system:anonymous
                     asserted: false
@@ -28084,7 +28084,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 41
+                revision: 42
                 at: "2026-11-21T09:00:00.380Z"
                 actor: system:anonymous
                 asserted: false
@@ -28120,7 +28120,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/groups/uk/revisions/41
+          source: curl http://127.0.0.1:4600/v1/groups/uk/revisions/42
   /v1/groups/{id}/revisions/{revision}/diff:
     get:
       operationId: diffGroupRevisions
@@ -28174,7 +28174,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 41
+                revision: 42
                 against: 17
                 changes:
                   - pointer: /name
@@ -28207,7 +28207,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/groups/uk/revisions/41/diff
+          source: curl http://127.0.0.1:4600/v1/groups/uk/revisions/42/diff
   /v1/heartbeats:
     post:
       operationId: heartbeats
@@ -28823,7 +28823,7 @@ paths:
                 $ref: '#/components/schemas/Numbering'
               example:
                 phone_region: DE
-                revision: 67
+                revision: 68
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29641,7 +29641,7 @@ paths:
                 blocked: false
                 erased_at: null
                 qualified_at: "2026-11-21T09:00:00.500Z"
-                revision: 62
+                revision: 63
                 warnings:
                   - code: owner_absent
                     detail: the owner is not available; until they are, the inbox's when_owner_absent setting decides who gets the contact's conversations
@@ -31656,7 +31656,7 @@ paths:
                     name: VIPs
                     place: 1
                     state: published
-                    edition: 47
+                    edition: 48
                     changed: false
                     "on":
                       "on": conversation_opened
@@ -31681,7 +31681,7 @@ paths:
                         - assign:
                             agent: mallory
                       office_hours: respect
-                    revision: 47
+                    revision: 48
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -33584,7 +33584,7 @@ paths:
                       agent: mallory
                 office_hours: respect
                 live: null
-                revision: 45
+                revision: 46
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -33751,7 +33751,7 @@ paths:
                       agent: mallory
                 office_hours: respect
                 live: null
-                revision: 46
+                revision: 47
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -33869,7 +33869,7 @@ paths:
                 name: VIPs
                 place: 1
                 state: published
-                edition: 47
+                edition: 48
                 changed: false
                 "on":
                   "on": conversation_opened
@@ -33894,7 +33894,7 @@ paths:
                     - assign:
                         agent: mallory
                   office_hours: respect
-                revision: 47
+                revision: 48
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -34108,8 +34108,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 47
-                against: 47
+                revision: 48
+                against: 48
                 changes: []
                 explanation: No changes.
         "400":
@@ -34372,7 +34372,7 @@ paths:
                 name: VIPs
                 place: 1
                 state: paused
-                edition: 47
+                edition: 48
                 changed: false
                 "on":
                   "on": conversation_opened
@@ -34397,7 +34397,7 @@ paths:
                     - assign:
                         agent: mallory
                   office_hours: respect
-                revision: 49
+                revision: 50
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -34524,7 +34524,7 @@ paths:
                 name: VIPs
                 place: 1
                 state: published
-                edition: 47
+                edition: 48
                 changed: false
                 "on":
                   "on": conversation_opened
@@ -34549,7 +34549,7 @@ paths:
                     - assign:
                         agent: mallory
                   office_hours: respect
-                revision: 47
+                revision: 48
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -34672,7 +34672,7 @@ paths:
                 name: VIPs
                 place: 1
                 state: published
-                edition: 47
+                edition: 48
                 changed: false
                 "on":
                   "on": conversation_opened
@@ -34697,7 +34697,7 @@ paths:
                     - assign:
                         agent: mallory
                   office_hours: respect
-                revision: 50
+                revision: 51
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -34811,23 +34811,23 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 50
+                  - revision: 51
                     at: "2026-11-21T09:00:00.470Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 49
+                  - revision: 50
                     at: "2026-11-21T09:00:00.460Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 47
+                  - revision: 48
                     at: "2026-11-21T09:00:00.440Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 46
+                  - revision: 47
                     at: "2026-11-21T09:00:00.430Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 45
+                  - revision: 46
                     at: "2026-11-21T09:00:00.420Z"
                     actor: system:anonymous
                     asserted: false
@@ -34899,7 +34899,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 50
+                revision: 51
                 at: "2026-11-21T09:00:00.470Z"
                 actor: system:anonymous
                 asserted: false
@@ -34958,7 +34958,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/rules/vip/revisions/50
+          source: curl http://127.0.0.1:4600/v1/rules/vip/revisions/51
   /v1/rules/{id}/revisions/{revision}/diff:
     get:
       operationId: diffRuleRevisions
@@ -35012,8 +35012,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 50
-                against: 49
+                revision: 51
+                against: 50
                 changes:
                   - pointer: /state
                     before: paused
@@ -35045,7 +35045,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/rules/vip/revisions/50/diff
+          source: curl http://127.0.0.1:4600/v1/rules/vip/revisions/51/diff
   /v1/rules/{id}/rollback:
     post:
       operationId: rollBackRule
@@ -35813,7 +35813,7 @@ paths:
                         rotate: none
                         rotate_from: null
                     presence: false
-                    revision: 57
+                    revision: 58
                     open: false
                     on_shift: []
                     known_until: "2026-12-26T09:00:00.530Z"
@@ -35965,7 +35965,7 @@ paths:
                     rotate: none
                     rotate_from: null
                 presence: false
-                revision: 56
+                revision: 57
                 open: false
                 on_shift: []
                 known_until: "2026-12-26T09:00:00.520Z"
@@ -36189,7 +36189,7 @@ paths:
                     rotate: none
                     rotate_from: null
                 presence: false
-                revision: 57
+                revision: 58
                 open: false
                 on_shift: []
                 known_until: "2026-12-26T09:00:00.530Z"
@@ -36480,7 +36480,7 @@ paths:
                     rotate: none
                     rotate_from: null
                 presence: false
-                revision: 57
+                revision: 58
                 open: false
                 on_shift: []
                 known_until: "2026-12-26T09:00:00.530Z"
@@ -36615,7 +36615,7 @@ paths:
                       rotate: none
                       rotate_from: null
                   presence: false
-                  revision: 58
+                  revision: 59
                   open: false
                   on_shift: []
                   known_until: "2026-12-26T09:00:00.540Z"
@@ -36726,15 +36726,15 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 58
+                  - revision: 59
                     at: "2026-11-21T09:00:00.550Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 57
+                  - revision: 58
                     at: "2026-11-21T09:00:00.540Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 56
+                  - revision: 57
                     at: "2026-11-21T09:00:00.530Z"
                     actor: system:anonymous
                     asserted: false
@@ -36806,7 +36806,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 58
+                revision: 59
                 at: "2026-11-21T09:00:00.550Z"
                 actor: system:anonymous
                 asserted: false
@@ -36887,7 +36887,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/schedules/office/revisions/58
+          source: curl http://127.0.0.1:4600/v1/schedules/office/revisions/59
   /v1/schedules/{id}/revisions/{revision}/diff:
     get:
       operationId: diffScheduleRevisions
@@ -36941,8 +36941,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 58
-                against: 57
+                revision: 59
+                against: 58
                 changes:
                   - pointer: /exceptions/2
                     before: null
@@ -36982,7 +36982,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/schedules/office/revisions/58/diff
+          source: curl http://127.0.0.1:4600/v1/schedules/office/revisions/59/diff
   /v1/schedules/{id}/state:
     get:
       operationId: getScheduleState
@@ -38108,7 +38108,7 @@ paths:
                         until: null
                     last_used_at: null
                     secret: null
-                    revision: 89
+                    revision: 90
                     permissions: []
                     created_by: system:anonymous
                     responsible: null
@@ -38209,7 +38209,7 @@ paths:
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 88
+                revision: 89
                 permissions: []
                 created_by: system:anonymous
                 responsible: null
@@ -38363,7 +38363,7 @@ paths:
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 89
+                revision: 90
                 permissions: []
                 created_by: system:anonymous
                 responsible: null
@@ -38496,7 +38496,7 @@ paths:
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 89
+                revision: 90
                 permissions: []
                 created_by: system:anonymous
                 responsible: null
@@ -38724,7 +38724,7 @@ paths:
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 90
+                revision: 91
                 permissions: []
                 created_by: system:anonymous
                 responsible: null
@@ -38860,7 +38860,7 @@ paths:
                     filter: assignee=mallory&status=open
                     sort: -activity
                     built_in: false
-                    revision: 55
+                    revision: 56
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -39203,7 +39203,7 @@ paths:
                 filter: assignee=mallory&status=open
                 sort: -activity
                 built_in: false
-                revision: 54
+                revision: 55
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -39347,7 +39347,7 @@ paths:
                 filter: assignee=mallory&status=open
                 sort: -activity
                 built_in: false
-                revision: 55
+                revision: 56
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -40201,11 +40201,11 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 55
+                  - revision: 56
                     at: "2026-11-21T09:00:00.520Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 54
+                  - revision: 55
                     at: "2026-11-21T09:00:00.510Z"
                     actor: system:anonymous
                     asserted: false
@@ -40277,7 +40277,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RevisionDetail'
               example:
-                revision: 55
+                revision: 56
                 at: "2026-11-21T09:00:00.520Z"
                 actor: system:anonymous
                 asserted: false
@@ -40315,7 +40315,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/views/seniors/revisions/55
+          source: curl http://127.0.0.1:4600/v1/views/seniors/revisions/56
   /v1/views/{id}/revisions/{revision}/diff:
     get:
       operationId: diffViewRevisions
@@ -40369,8 +40369,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/Diff'
               example:
-                revision: 55
-                against: 54
+                revision: 56
+                against: 55
                 changes:
                   - pointer: /name
                     before: The seniors
@@ -40402,7 +40402,7 @@ paths:
           $ref: '#/components/responses/Unavailable'
       x-codeSamples:
         - lang: Shell
-          source: curl http://127.0.0.1:4600/v1/views/seniors/revisions/55/diff
+          source: curl http://127.0.0.1:4600/v1/views/seniors/revisions/56/diff
   /v1/webhooks:
     get:
       operationId: listWebhooks
@@ -40475,7 +40475,7 @@ paths:
                       missed: 0
                       last_missed_at: null
                     warnings: []
-                    revision: 82
+                    revision: 83
                     method: POST
                     body: null
                     escape_chat: false
@@ -40599,7 +40599,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 82
+                revision: 83
                 method: POST
                 body: null
                 escape_chat: false
@@ -40777,7 +40777,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 82
+                revision: 83
                 method: POST
                 body: null
                 escape_chat: false
@@ -40929,7 +40929,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 82
+                revision: 83
                 method: POST
                 body: null
                 escape_chat: false
@@ -41281,7 +41281,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 84
+                revision: 85
                 method: POST
                 body: null
                 escape_chat: false
@@ -41434,7 +41434,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 84
+                revision: 85
                 method: POST
                 body: null
                 escape_chat: false
@@ -41699,7 +41699,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 84
+                revision: 85
                 method: POST
                 body: null
                 escape_chat: false
@@ -53224,7 +53224,7 @@ components:
           enum: [all, none, null]
           nullable: true
           x-omitempty: true
-          description: What happens to the contact's open and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
+          description: What happens to the contact's open and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are, although a queued one still goes to the owner once they are free. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
         agent_field:
           type: string
           nullable: true
@@ -54693,7 +54693,7 @@ components:
           description: Increases with every change to this resource.
     RequeueConversation:
       type: object
-      description: Returns an assigned or held conversation to the rotation. The next assignment uses a turn, and goes to the previous assignee only if no one else is eligible. An ownership that came with a lead moves to its next assignee.
+      description: Returns an assigned or held conversation to the rotation. The next assignment uses a turn, and goes to the previous assignee only if no one else is eligible. An ownership that came with a lead moves to its next assignee. If a supervisor, an admin or a program requeues a customer who is owed a reply, the customer keeps their place in the queue.
       additionalProperties: false
       properties:
         conversation:
@@ -56585,7 +56585,7 @@ components:
           enum: [all, none, null]
           nullable: true
           x-omitempty: true
-          description: What happens to the contact's open and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
+          description: What happens to the contact's open and snoozed conversations if this request changes the owner. With `all` (the default) they go to the new owner, except those that a person assigned or unassigned individually; if the owner is removed, they are requeued. With `none` they stay where they are, although a queued one still goes to the owner once they are free. The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
         agent_field:
           type: string
           nullable: true
@@ -59221,7 +59221,7 @@ components:
           description: If false, the count is a lower bound.
     UndoDecision:
       type: object
-      description: Undoes the latest decision about a conversation, within 24 hours. It restores the previous assignee or state, and refunds the turn if one was used. Undoing a conversation's first automatic assignment puts it on hold, because it had no earlier assignee.
+      description: Undoes the latest decision about a conversation, within 24 hours. It restores the previous assignee or state, and refunds the turn if one was used. Undoing a conversation's first automatic assignment puts it on hold, because it had no earlier assignee. One that came from the queue returns to its place there, unless it would go straight back to the same agent.
       additionalProperties: false
       properties:
         decision:
