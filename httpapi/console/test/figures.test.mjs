@@ -27,6 +27,7 @@ await api("PUT", "/agents/cho/presence", { status: "away" });
 while (sales.length < 10) sales.push(await write("sales"));
 sales[0] = (await api("PUT", `/conversations/${sales[0].id}/assignee`, { agent: "cho" })).conversation;
 for (const { id } of [sales[1], sales[4]]) await api("PUT", `/conversations/${id}/tags/invoice`);
+for (const { contact } of sales.slice(0, 3)) await api("PATCH", `/contacts/${contact}`, { language: "de" });
 await reply(sales[1]);
 const released = await write("night");
 await setTimeout(4000); // the times must differ
@@ -159,6 +160,14 @@ test("performance of one tag, whose median is between its two replies", async ()
   const { first_reply } = (await api("GET", "/reports/waiting?tag=invoice")).all;
   assert.deepEqual([expected[0][0], expected[0][3]], [2, first_reply.mean_seconds]);
   await inEveryView(browser, `${node.url}/#/reports/week?tag=invoice`, (page, say) =>
+    assertTable(page, say, page.locator(".breakdown").first(), Object.keys(performance), expected),
+  );
+});
+
+test("performance of one language", async () => {
+  const expected = readCliGroups("waiting --language de", "team", /^GROUP +CONV/, performance);
+  assert.equal(expected[0][0], 3);
+  await inEveryView(browser, `${node.url}/#/reports/week?language=de`, (page, say) =>
     assertTable(page, say, page.locator(".breakdown").first(), Object.keys(performance), expected),
   );
 });
