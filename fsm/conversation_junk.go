@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -89,7 +90,12 @@ func (tx *Tx) newJunkMark(c *store.Conversation) store.JunkMark {
 	if mark := tx.JunkMarkOf(c); mark != nil {
 		return *mark
 	}
-	return store.JunkMark{WasClosed: c.Status == store.StatusClosed, Assignee: c.Assignment.Assignee}
+	at := c.Assignment
+	mark := store.JunkMark{WasClosed: c.Status == store.StatusClosed, Assignee: at.Assignee}
+	if at.IsQueued() && tx.Has(feature.JunkUndoRestores) {
+		mark.QueueSeq, mark.SinceMs = at.QueueSeq, at.SinceMs
+	}
+	return mark
 }
 
 // closeAsJunk closes c, unless it is closed, and stores its mark.
@@ -165,8 +171,8 @@ func countJunkRefunds(s *store.State, agent store.AgentHandle, action string) (c
 	return count
 }
 
-// UndoJunk reverts marking a conversation as junk. It reopens the conversation for its assignee, restores the owner
-// unless the contact has a new one, lifts a block that the action set, and cancels the refund if it is unused.
+// UndoJunk reverts marking a conversation as junk. It reopens the conversation for its assignee or at its place in the queue,
+// restores the owner unless the contact has a new one, lifts a block that the action set, and cancels the refund.
 type UndoJunk struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
@@ -196,7 +202,11 @@ func (c UndoJunk) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	tx.subject = row.Handle
-	tx.cancelUnusedRefund(mark.Refunded)
+	if tx.Has(feature.JunkUndoRestores) {
+		tx.cancelRefund(&row, mark.Refunded)
+	} else {
+		tx.legacyCancelUnusedRefund(mark.Refunded)
+	}
 	old := tx.State.ContactOf(row)
 	contact := old
 	contact.Blocked = contact.Blocked && !mark.HasBlocked
@@ -205,7 +215,7 @@ func (c UndoJunk) apply(tx *Tx) (store.Result, error) {
 	}
 	tx.putContact(contact, old)
 	if reopens {
-		tx.reopenJunk(&row, mark.Assignee)
+		tx.reopenJunk(&row, *mark)
 	}
 	if mark.MadeOwner && contact.Owner != old.Owner && row.Assignment.Assignee == contact.Owner {
 		row.MadeOwner = true
@@ -234,7 +244,15 @@ func rejectReopeningJunk(s *store.State, c store.Conversation) error {
 }
 
 // reopenJunk reopens c for the person who had it, whatever their presence and limits. Without one, c is routed.
-func (tx *Tx) reopenJunk(c *store.Conversation, assignee store.AgentHandle) {
+func (tx *Tx) reopenJunk(c *store.Conversation, mark store.JunkMark) {
+	if team, exists := tx.Teams.GetUnlessRemoved(c.Assignment.Team); exists && !team.AutoAssignOff && mark.QueueSeq != 0 {
+		c.Status, c.ClosedMs = store.StatusOpen, 0
+		place := store.Assignment{SinceMs: mark.SinceMs, Team: team.Handle, QueueSeq: mark.QueueSeq}
+		place.FallbackProgress = store.FallbackProgress{Chain: team.Handle, StepMs: tx.NowMs}
+		tx.routeToTeamAt(c, place, store.ConversationReopened)
+		return
+	}
+	assignee := mark.Assignee
 	agent, _ := tx.Agents.Get(assignee)
 	mayReturn := isActiveAgent(tx.State, assignee) && agent.Kind != store.Bot && failedClaimChecks(tx.State, *c, agent)&checkAccessList == 0
 	if !mayReturn {
@@ -248,14 +266,33 @@ func (tx *Tx) reopenJunk(c *store.Conversation, assignee store.AgentHandle) {
 	tx.setAssignment(c, next, d, store.ConversationReopened)
 }
 
-func (tx *Tx) cancelUnusedRefund(turn store.RecordID) {
-	credit, found := tx.Credits.RefundOf(turn)
-	if !found || credit.Spent {
+// cancelRefund reverts refundTurn. If the credit has been used, the agent keeps what it brought, and both conversations count.
+func (tx *Tx) cancelRefund(c *store.Conversation, id store.RecordID) {
+	credit, found := tx.Credits.RefundOf(id)
+	if !found {
 		return
 	}
-	tx.dropCredit(credit)
-	details := store.EventDetails{Turns: 1, UntilMs: credit.ExpiresMs}
-	tx.emit(store.Record{Event: store.CreditCancelled, Team: credit.Team, Agent: credit.Agent, Refunds: turn, EventDetails: details}, nil)
+	rec := store.Record{Event: store.CreditCancelled, Team: credit.Team, Agent: credit.Agent, Refunds: id}
+	rec.Turns = 1
+	if !credit.Spent {
+		tx.dropCredit(credit)
+		rec.UntilMs = credit.ExpiresMs
+	}
+	refund, _ := findRecentRecord(tx.State, *c, func(rec *store.Record) bool { return rec.Refunds == id })
+	turn, isRetained := tx.Records.ByID(id)
+	m, isMember := tx.Members.Lookup(credit.Team, credit.Agent)
+	if isRetained && isMember {
+		if refund.Routing.ChargedMs != 0 && tx.Teams.Find(m.Team).Rate.LimitFor(m.Agent) > 0 {
+			m.RestoreRateCharge(&turn)
+			rec.FromMs = turn.TimeMs
+		}
+		if m.Total.FromMs != 0 && turn.TimeMs >= m.Total.FromMs && m.Agent != turn.Decision.PreviousAssignee {
+			m.Total.Count++
+		}
+		tx.Members.Put(m)
+	}
+	tx.emit(rec, c)
+	tx.Conversations.Put(*c)
 }
 
 // FollowJunkFolder reports that a conversation's email has moved into the mailbox's junk folder, or back. Moving it there

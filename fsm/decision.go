@@ -31,12 +31,12 @@ func (c UndoDecision) Validate() error {
 	return check.Err()
 }
 
-// isAllowed requires a supervisor of the team that the decision was made for.
+// isAllowed requires a supervisor of the team that the decision was made for, or the agent who asked for it.
 func (c UndoDecision) isAllowed(tx *Tx, by store.Agent) bool {
 	id, _ := store.ParseRecordID(c.Decision)
 	rec, _ := tx.Records.ByID(id)
 	team, _ := tx.Teams.Get(rec.Team)
-	return store.SupervisesTeam(team, by)
+	return store.SupervisesTeam(team, by) || isOwnDecision(tx.State, rec, by)
 }
 
 func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
@@ -51,6 +51,9 @@ func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
 	} else if err := tx.rejectInvalidUndo(row, rec); err != nil {
 		return store.Result{}, err
 	}
+	if err := tx.rejectLateOwnUndo(row, rec); err != nil {
+		return store.Result{}, err
+	}
 	refund, member, err := tx.refundForUndo(rec)
 	if err != nil {
 		return store.Result{}, err
@@ -62,6 +65,7 @@ func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
 		row, _ = tx.Conversations.Get(row.Handle)
 		tx.refundTurn(&row, member, rec, string(c.Reason))
 	}
+	tx.uncountAssignment(rec)
 	result := tx.conversationResult(false)
 	if agent, ok := tx.Agents.Get(row.Assignment.Assignee); ok {
 		result.Warnings = tx.assigneeWarnings(row, agent)
@@ -81,6 +85,28 @@ func (tx *Tx) rejectInvalidUndo(row store.Conversation, rec store.Record) error 
 		return tx.conflictRejection(row, store.NothingToUndo, "decision %s neither assigned nor unassigned conversation %q, so there is nothing to undo", rec.ID, row.ID)
 	}
 	return nil
+}
+
+// isUncountedByUndo reports whether d gave its assignee a conversation that may count for them, and has no turn to refund.
+func isUncountedByUndo(s *store.State, d *store.Decision) bool {
+	isNew := d != nil && d.Assignee != 0 && d.Assignee != d.PreviousAssignee
+	return isNew && !d.Turn && s.Has(feature.UndoUncounts)
+}
+
+// uncountAssignment takes an undone assignment that used no turn off its assignee's quota and total.
+func (tx *Tx) uncountAssignment(rec store.Record) {
+	m, isMember := tx.Members.Lookup(rec.Team, rec.Decision.Assignee)
+	if !isMember || !isUncountedByUndo(tx.State, rec.Decision) {
+		return
+	}
+	m, _ = m.WithoutRateCharge(&rec)
+	team, _ := tx.Teams.Get(rec.Team)
+	if team.Rotation.Strategy == store.FewestGiven && team.Rotation.Totals.CountsDecision(rec.Decision) {
+		if total := tx.TeamTotalsReader(team).TotalOf(m); rec.TimeMs >= total.FromMs {
+			m.Total = store.MemberTotal{FromMs: total.FromMs, Count: max(total.Count, 1) - 1, Level: max(total.Level, 1) - 1}
+		}
+	}
+	tx.Members.Put(m)
 }
 
 // refundForUndo reports whether undoing rec refunds a turn, and to which member. There is no refund
@@ -241,7 +267,7 @@ func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
 	rec, ok := s.Records.At(c.Latest)
 	for left := 10_000; ok && left > 0 && rec.ID.Compare(turn.ID) > 0; left-- {
 		if rec.Refunds == turn.ID {
-			return true
+			return rec.Event == store.TurnRefunded // and not its cancellation
 		}
 		rec, ok = s.Records.At(rec.Previous)
 	}

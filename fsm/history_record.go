@@ -82,6 +82,11 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	if c.NeedsAccount() && c.Status == store.StatusOpen {
 		rec.Routing.Paused = withMembersWithoutAccount(tx.State, rec.Routing.Paused, rec.Team, c)
 	}
+	if !tx.undoes.IsZero() && c.Handle == tx.subject && rec.Decision != nil {
+		if undone, _ := tx.Records.ByID(tx.undoes); isUncountedByUndo(tx.State, undone.Decision) && wasRateCharged(tx.State, &undone) {
+			rec.Routing.ChargedMs = undone.TimeMs
+		}
+	}
 	switch rec.Event {
 	case store.ConversationOpened:
 		rec.Tags = c.Tags

@@ -120,7 +120,7 @@ func optionsOf(command Command) Command {
 	case DeleteContactOwner:
 		return DeleteContactOwner{Conversations: c.Conversations}
 	case AssignContact:
-		return AssignContact{Team: c.Team, KeepOpen: c.KeepOpen}
+		return AssignContact{Team: c.Team, KeepOpen: c.KeepOpen, ToOwner: c.ToOwner}
 	case SubmitForm:
 		return SubmitForm{Inbox: c.Inbox, Form: c.Form}
 	default:

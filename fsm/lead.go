@@ -276,6 +276,8 @@ type AssignContact struct {
 	// If true, the lead stays open after it is assigned, until it is worked or closed. Capacity,
 	// escalations and the service level target then apply to it. The default is false.
 	KeepOpen bool `json:"keep_open" cbor:"90,keyasint,omitempty" since:"8"`
+	// If true, a contact who has an owner is not rejected: the lead goes to the owner, like that of a form. It requires `keep_open`.
+	ToOwner bool `json:"to_owner" cbor:"91,keyasint,omitempty" since:"17"`
 
 	MintedID store.ConversationID `json:"-" cbor:"21,keyasint"` // id of the lead
 }
@@ -286,6 +288,9 @@ func (c AssignContact) Validate() error {
 	check.CheckID("/contact", string(c.Contact))
 	check.CheckID("/team", string(c.Team))
 	check.CheckIDUpTo("/lead", string(c.MintedID), store.MaxLongIDBytes)
+	if c.ToOwner && !c.KeepOpen {
+		check.Add("/keep_open", "required", "a lead for the owner would close at once; set keep_open, or omit to_owner")
+	}
 	return check.Err()
 }
 
@@ -307,7 +312,7 @@ func (c AssignContact) apply(tx *Tx) (store.Result, error) {
 	switch owner, owned := tx.Agents.GetUnlessRemoved(contact.Owner); {
 	case contact.Blocked:
 		return store.Result{}, store.Reject(store.BlockedContact, "contact %q is blocked and cannot be assigned an owner", contact.ID)
-	case owned:
+	case owned && !c.ToOwner:
 		r := store.Reject(store.AlreadyOwned, "agent %q already owns contact %q; change the owner, or remove the owner first", owner.ID, contact.ID)
 		r.Assignee = owner.ID
 		return store.Result{}, r
@@ -317,7 +322,11 @@ func (c AssignContact) apply(tx *Tx) (store.Result, error) {
 
 	row := tx.newLead(c.MintedID, contact, team.Handle, c.KeepOpen)
 	tx.subject = row.Handle
-	if !tx.tryAccountOwnerForLead(&row, team.Handle, 0, store.ConversationOpened) {
+	tryOwners := tx.tryAccountOwnerForLead
+	if c.ToOwner {
+		tryOwners = tx.tryOwnersForLead
+	}
+	if !tryOwners(&row, team.Handle, 0, store.ConversationOpened) {
 		tx.routeToTeam(&row, team, store.ConversationOpened)
 	}
 	result := tx.conversationResult(true)

@@ -12,7 +12,7 @@ import (
 
 func init() {
 	maps.Copy(laterSamples, map[string]Command{
-		"later entry of contact.assign, kept open": AssignContact{"p1", "sales", true, "c9"},
+		"later entry of contact.assign, kept open": AssignContact{"p1", "sales", true, false, "c9"},
 		"later entry of agent.delete, successors":  DeleteAgent{"chris", "", "mallory", "sales"},
 		"later entry of rule.put, kept open":       PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{Steps: []store.Step{{Assign: &store.AssignStep{Team: "sales", KeepOpen: true}}}}},
 	})
@@ -51,7 +51,7 @@ func (h *harness) submitForm(tags ...string) (leads []store.Conversation) {
 }
 
 func (h *harness) openLead(id store.ConversationID, contact store.ContactID) {
-	h.mustApply(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, id})
+	h.mustApply(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, false, id})
 }
 
 func (h *harness) wantOwner(id store.ContactID, want store.AgentID) {
@@ -288,7 +288,7 @@ func TestEveryFormGetsALead(t *testing.T) {
 			if contact, _ := h.state.Contacts.ByID("p"); contact.Owner != 0 || store.AttributeValue(contact.Fields, "seen") != "" {
 				t.Errorf("the lead set an owner or triggered a rule: %+v", contact)
 			}
-			h.mustApply(AssignContact{"p", "sales", false, "later"})
+			h.mustApply(AssignContact{"p", "sales", false, false, "later"})
 			h.wantOwner("p", agentID(0))
 		})
 	}
@@ -364,7 +364,7 @@ func TestRepeatedFormLeavesAnOfferAlone(t *testing.T) {
 func TestFormThatRoutesAWaitingLeadLeavesConversationsAlone(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{})
 	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
-	h.mustApply(openCommand("ticket"), PutTeam{ID: "empty", Name: "Empty"}, AssignContact{"p", "empty", false, "waiting"})
+	h.mustApply(openCommand("ticket"), PutTeam{ID: "empty", Name: "Empty"}, AssignContact{"p", "empty", false, false, "waiting"})
 	h.submitForm()
 	h.wantOwner("p", agentID(0))
 	h.wantAssignee("ticket", agentID(2), store.StatusOpen)

@@ -33,3 +33,14 @@ func legacyKeyLimitRejection(limit uint64) *store.Rejection {
 func (c DeleteTag) legacyMissingTagRejection(id store.ConversationID) error {
 	return store.Reject(store.NotFound, "conversation %q has no tag %q", id, c.Tag)
 }
+
+// legacyCancelUnusedRefund is cancelRefund before feature.JunkUndoRestores. The turn stays out of quotas and reports.
+func (tx *Tx) legacyCancelUnusedRefund(turn store.RecordID) {
+	credit, found := tx.Credits.RefundOf(turn)
+	if !found || credit.Spent {
+		return
+	}
+	tx.dropCredit(credit)
+	details := store.EventDetails{Turns: 1, UntilMs: credit.ExpiresMs}
+	tx.emit(store.Record{Event: store.CreditCancelled, Team: credit.Team, Agent: credit.Agent, Refunds: turn, EventDetails: details}, nil)
+}

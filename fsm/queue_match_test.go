@@ -293,7 +293,7 @@ func TestChosenOwnerGetsTheWaitingLead(t *testing.T) {
 		h.mustApply(inbox, PutAgent{ID: "olga", Name: "Olga"}, PutPresence{Agent: agentID(2), Status: "away"})
 		h.mustApply(PutContact{ID: "lee", Name: "Lee", Addresses: []string{"lee@acme-tools.com"}, Owner: agentID(2)},
 			PutContact{ID: "kim", Name: "Kim", Addresses: []string{"kim@acme-tools.com"}})
-		h.mustApply(AssignContact{"kim", "sales", keepOpen, "lead"})
+		h.mustApply(AssignContact{"kim", "sales", keepOpen, false, "lead"})
 		h.wantUnassigned("lead", store.CauseAccountOwnerAbsent, agentID(2))
 		index := h.state.Index
 		h.mustApply(PutContactOwner{Contact: "kim", Agent: "olga"})

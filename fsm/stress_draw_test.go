@@ -211,7 +211,7 @@ func (w *stressRun) drawContact(t *rapid.T) Command {
 			lead, _ := openLeadForForm(w.state, contact.Handle, 0)
 			return WorkLead{cmp.Or(lead.ID, "none")}
 		}
-		return AssignContact{id, drawTeamID(t), drawUpTo(t, 1, "keep open") == 0, store.ConversationID(w.newID())}
+		return AssignContact{id, drawTeamID(t), drawUpTo(t, 1, "keep open") == 0, false, store.ConversationID(w.newID())}
 	case 8, 9:
 		return MergeContacts{id, drawContactID(t)}
 	case 10:

@@ -9,7 +9,8 @@ import (
 // supervisorRoutes are the routes that reject a role although it has their permission.
 var supervisorRoutes = []struct{ rejected, allowed, who, routes string }{
 	{"agent", "supervisor", "the role supervisor or admin", "PUT /v1/accounts/{id}, PATCH /v1/accounts/{id}, DELETE /v1/accounts/{id}"},
-	{"agent", "supervisor", "one of those roles, or a supervisor of the decision's team", "POST /v1/decisions/{id}/undo"},
+	{"agent", "supervisor", "one of those roles, a supervisor of the decision's team, or for a minute the agent who asked for it",
+		"POST /v1/decisions/{id}/undo"},
 	{"supervisor", "admin", "the role admin, to create a team or change its supervisors", "PUT /v1/teams/{id}"},
 	{"supervisor", "admin", "the role admin", "DELETE /v1/teams/{id}"},
 	{"supervisor", "auditor", "an unscoped admin or auditor token, as does `GET /v1/events?signed=true`", "POST /v1/checkpoints"},

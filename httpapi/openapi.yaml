@@ -12577,6 +12577,17 @@ paths:
               enum: ["true", "false"]
           style: form
           explode: false
+        - name: junk
+          in: query
+          description: Only conversations that are closed as junk (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
         - name: as
           in: query
           description: The agent that `me` refers to, instead of the caller. It does not widen what the caller can see.
@@ -12888,6 +12899,17 @@ paths:
         - name: unmatched
           in: query
           description: Only conversations that wait because no member at work may take them (`true`), or only the others.
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
+        - name: junk
+          in: query
+          description: Only conversations that are closed as junk (`true`), or only the others (`false`).
           schema:
             type: array
             minItems: 1
@@ -14827,7 +14849,7 @@ paths:
       operationId: undoJunk
       tags: [conversations]
       summary: Undo marking a conversation as junk
-      description: Reopens the conversation for its assignee, restores the owner unless the contact has a new one, lifts a block that the action set, and cancels the refund if it is unused.
+      description: Reopens the conversation for its assignee or at its place in the queue, restores the owner unless the contact has a new one, lifts a block that the action set, and cancels the refund. The turn counts in quotas and reports again.
       x-permission: decisions.refund
       parameters:
         - name: id
@@ -18276,7 +18298,7 @@ paths:
       operationId: undoDecision
       tags: [decisions]
       summary: Undo a decision
-      description: A supervisor of the decision's team, or a system, can undo a conversation's latest decision within 24 hours. The previous assignee gets the conversation back. A conversation that was queued returns to the queue at its original age. It is held instead if the queue would immediately assign it to the same agent, or if it was unassigned before. Any turn that was used is refunded.
+      description: A supervisor of the decision's team, or a system, can undo a conversation's latest decision within 24 hours. The previous assignee gets the conversation back. A conversation that was queued returns to the queue at its original age. It is held instead if the queue would immediately assign it to the same agent, or if it was unassigned before. Any turn that was used is refunded, and the assignment leaves quotas and totals. For one minute, an agent can undo their own claim, assignment, transfer or requeue, unless a colleague who got the conversation has opened it, or the agent would get it back and has received other work since.
       x-permission: decisions.undo
       parameters:
         - name: id
@@ -30193,34 +30215,34 @@ paths:
                 teams:
                   - sales
                 hidden_teams: []
-                team_turns: 1
-                summary: 1 turn; 1 was due.
+                team_turns: 2
+                summary: 2 turns; 2 were due.
                 other_causes: []
                 share:
                   agent: mallory
                   name: Mallory P
-                  turns: 1
-                  fair_share: 1
+                  turns: 2
+                  fair_share: 2
                   difference: 0
                   taken_over: 0
                   lost: []
-                  text: kept 1, which matches an even share; 1 turn debited; 2 turns credited; 1 turn of credit cancelled
+                  text: kept 1, which matches an even share; 1 turn debited; 2 turns credited
                   as_account_owner: 0
                   gains: []
                   actions: []
                   work:
-                    by_turn: 1
+                    by_turn: 2
                     as_owner: 2
                     by_hand: 0
                     by_other_routes: 0
-                    passed_on: 2
+                    passed_on: 3
                     kept: 1
                     share: 1
                     difference: 0
                     causes: []
                     strategy: round_robin
                 rounded:
-                  fair_share: 1
+                  fair_share: 2
                   lost: []
                   gains: []
                 without_turn:
@@ -30229,14 +30251,14 @@ paths:
                     to_agent: 2
                 list: received
                 entries:
-                  - at: "2026-11-21T09:00:00.090Z"
+                  - at: "2026-11-21T09:00:00.120Z"
                     team: sales
                     conversation: c1
                     reason: null
                     lost: null
                     kind: null
                     assignee: null
-                entry_count: 1
+                entry_count: 2
             text/csv:
               schema:
                 type: string
@@ -30738,25 +30760,25 @@ paths:
                 truncated: false
                 members_since: null
                 per_agent: true
-                turns: 1
+                turns: 2
                 agents:
                   - agent: mallory
                     name: Mallory P
-                    turns: 1
-                    fair_share: 1
+                    turns: 2
+                    fair_share: 2
                     difference: 0
                     taken_over: 0
                     lost: []
-                    text: kept 1, which matches an even share; 1 turn debited (a long call); 2 turns credited (two no-shows); 1 turn of credit cancelled
+                    text: kept 1, which matches an even share; 1 turn debited (a long call); 2 turns credited (two no-shows)
                     as_account_owner: 0
                     gains: []
                     actions: []
                     work:
-                      by_turn: 1
+                      by_turn: 2
                       as_owner: 2
                       by_hand: 0
                       by_other_routes: 0
-                      passed_on: 2
+                      passed_on: 3
                       kept: 1
                       share: 1
                       difference: 0
@@ -30777,13 +30799,6 @@ paths:
                     kind: credit
                     turns: 2
                     reason: two no-shows
-                    actor: system:anonymous
-                  - at: "2026-11-21T09:00:00.650Z"
-                    team: sales
-                    agent: mallory
-                    kind: credit_cancelled
-                    turns: -1
-                    reason: null
                     actor: system:anonymous
                 requirements: []
                 relaxations: 0
@@ -39067,6 +39082,17 @@ paths:
               enum: ["true", "false"]
           style: form
           explode: false
+        - name: junk
+          in: query
+          description: Only conversations that are closed as junk (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
         - name: as
           in: query
           description: The agent that `me` refers to, instead of the caller. It does not widen what the caller can see.
@@ -39821,6 +39847,17 @@ paths:
               enum: ["true", "false"]
           style: form
           explode: false
+        - name: junk
+          in: query
+          description: Only conversations that are closed as junk (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
         - name: as
           in: query
           description: The agent that `me` refers to, instead of the caller. It does not widen what the caller can see.
@@ -40095,6 +40132,17 @@ paths:
         - name: unmatched
           in: query
           description: Only conversations that wait because no member at work may take them (`true`), or only the others.
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
+        - name: junk
+          in: query
+          description: Only conversations that are closed as junk (`true`), or only the others (`false`).
           schema:
             type: array
             minItems: 1
@@ -43235,6 +43283,11 @@ components:
           nullable: true
           x-omitempty: true
           description: If true, the lead stays open after it is assigned, until it is worked or closed. Capacity, escalations and the service level target then apply to it. The default is false.
+        to_owner:
+          type: boolean
+          nullable: true
+          x-omitempty: true
+          description: 'If true, a contact who has an owner is not rejected: the lead goes to the owner, like that of a form. It requires `keep_open`.'
     AssignConversation:
       type: object
       description: Assigns a conversation to an agent manually, replacing any current assignee. It does not use a turn.
@@ -46619,7 +46672,7 @@ components:
           type: string
           format: date-time
           nullable: true
-          description: When a planned presence begins.
+          description: When a planned presence begins, or a turn that counts towards a rate limit again was taken.
         until:
           type: string
           format: date-time
@@ -55442,7 +55495,7 @@ components:
         charged_at_ms:
           type: integer
           format: int64
-          description: In `turn.refunded`, when the refunded turn counted towards the team's rate limit, in Unix milliseconds.
+          description: In `turn.refunded` or an undo, when the assignment had counted towards the team's rate limit, in Unix milliseconds.
         form_inbox:
           type: string
           description: For a lead without an inbox, the inbox of its first form, whose access list applies.
@@ -57507,6 +57560,18 @@ components:
         bot_note:
           type: string
           description: The newest note that a bot has left since the conversation was last closed. Omitted if there is none.
+    StoryJunk:
+      type: object
+      description: What marking a conversation as junk has done to its contact.
+      required: [removed_owner, blocked]
+      properties:
+        removed_owner:
+          type: string
+          nullable: true
+          description: The id of the agent who has lost the contact.
+        blocked:
+          type: boolean
+          description: Whether the action has blocked the contact.
     StoryMoment:
       type: object
       description: One entry in a timeline.
@@ -57571,6 +57636,11 @@ components:
         sentence_without_misses:
           type: string
           description: '`sentence` without the rules that did not match, for a client that shows `missed_rules` itself. Omitted like that field.'
+        junk:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/StoryJunk'
+          description: On the entry that closed a conversation that is marked as junk, what else the mark has changed. Omitted otherwise.
     Stranger:
       type: object
       description: A client that calls without a token.

@@ -427,6 +427,13 @@ const (
 	Captchas         Feature = 16 // A form connector can require a CAPTCHA, and nodes report what they know of it.
 )
 
+// Level 17: undo.
+const (
+	JunkUndoRestores Feature = 17 // Undoing junk counts a refunded turn again, and returns a queued customer to their place.
+	UndoUncounts     Feature = 17 // Undoing an assignment that used no turn takes it off the agent's quota and total.
+	AgentsUndo       Feature = 17 // For a minute, an agent can undo their own claim, assignment or transfer.
+)
+
 // Level 15: what connectors take in.
 const (
 	SetAsideItems   Feature = 15 // Connectors record what they set aside, and report the traits of messages.

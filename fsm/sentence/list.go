@@ -398,8 +398,7 @@ var sentences = []CatalogEntry{
 	387: {Text: "%d is out of range; it must be from %d to %d days, or null for no time limit"},
 	388: {Text: "conversation %q was closed and has been deleted under the retention policy"},
 	389: {Text: `nothing keeps a copy of what is forgotten: say "none" if that is meant`, Unsaid: true},
-	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, " +
-		"correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
+	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
 	391: {Text: "both an issuer and a subject are required"},
 	392: {Text: "the company account is linked to another agent; sign in again"},
 	393: {Text: "set it to true or false"},
@@ -533,12 +532,15 @@ var sentences = []CatalogEntry{
 	521: {Text: "the inbox of connector %q"},
 	522: {Text: "the admin who created token %q has been demoted, suspended or deleted; ask an admin to run rondo token rotate %s"},
 	523: {Text: "the id %q belongs to a deleted agent; choose another id or, if the same person returns, set restore (--restore)"},
-	524: {Text: "the id %q belongs to a deleted inbox, whose conversations this access list would show to more people; " +
-		"choose another id, or omit access to restore the inbox with its former list"},
+	524: {Text: "the id %q belongs to a deleted inbox, whose conversations this access list would show to more people; choose another id, or omit access to restore the inbox with its former list"},
 	525: {Text: "the identity provider does not admit agent %q; choose another agent"},
 	526: {Text: "the identity provider does not admit agent %q; have them sign in again, or run rondo agent identity dismiss %s"},
 	527: {Text: "in the scope of token %q"},
 	528: {Text: "internal error: the node sent an invalid form"},
 	529: {Text: "the filter of webhook %q"},
 	530: {Text: "conversation %q has passed from bot %q to people, so the bot cannot close or move it; leave it to them"},
+	531: {Text: "a lead for the owner would close at once; set keep_open, or omit to_owner"},
+	532: {Text: "an agent has one minute to undo decision %s; ask a supervisor"},
+	533: {Text: "the assignee has already opened conversation %q; ask them or a supervisor"},
+	534: {Text: "you have received other work since decision %s; ask a supervisor"},
 }

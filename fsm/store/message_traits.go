@@ -46,6 +46,10 @@ type JunkMark struct {
 	Assignee AgentHandle `cbor:"6,keyasint,omitempty" since:"16"`
 	Owner    AgentHandle `cbor:"7,keyasint,omitempty" since:"16"` // who has lost the contact
 	Refunded RecordID    `cbor:"8,keyasint,omitzero" since:"16"`  // the decision whose turn was refunded
+
+	// As in the Assignment, if it was queued or offered.
+	QueueSeq uint64 `cbor:"9,keyasint,omitempty" since:"17"`
+	SinceMs  int64  `cbor:"10,keyasint,omitempty" since:"17"`
 }
 
 // JunkMarkOf returns the mark of a conversation that has stayed closed since it was marked as junk, or else nil.

@@ -34,6 +34,16 @@ func (m *Member) AddRateCharge(ms int64, decision RecordID) {
 	}
 }
 
+// RestoreRateCharge reverts WithoutRateCharge. The charge keeps its time, so it leaves the window when it would have.
+func (m *Member) RestoreRateCharge(turn *Record) {
+	later := assignmentTimesAfter(m.AssignmentTimes, turn.TimeMs)
+	earlier := m.AssignmentTimes[:len(m.AssignmentTimes)-len(later)]
+	m.AssignmentTimes = AssignmentTimes(binary.BigEndian.AppendUint64([]byte(earlier), uint64(turn.TimeMs))) + later
+	if at := len(m.ChargedDecisions) - len(later)/AssignmentTimeBytes*chargedDecisionBytes; at >= 0 {
+		m.ChargedDecisions = m.ChargedDecisions[:at] + packChargedDecision(turn.ID) + m.ChargedDecisions[at:]
+	}
+}
+
 // WithoutRateCharge returns m without the charge of a turn, and whether there was one. A charge that has no
 // decision is matched by its time.
 func (m Member) WithoutRateCharge(turn *Record) (Member, bool) {

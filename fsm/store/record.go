@@ -176,7 +176,7 @@ type RoutingInputs struct {
 	Refunded   string             `cbor:"9,keyasint,omitempty" since:"6"`  // for turn.refunded: the restriction of the turn
 	Paused     []AgentHandle      `cbor:"10,keyasint,omitempty" since:"6"` // see withPausedMembers
 
-	ChargedMs int64 `cbor:"11,keyasint,omitempty" since:"7"` // for turn.refunded: when the turn counted towards a rate limit
+	ChargedMs int64 `cbor:"11,keyasint,omitempty" since:"7"` // for a refund or an undo: when the assignment counted towards a rate limit
 
 	KeepOpen bool `cbor:"90,keyasint,omitempty" since:"8"`
 

@@ -37,6 +37,7 @@ const (
 	SLA           = "sla"            // the deadline for the first reply
 	Waiting       = "waiting"        // why the customer waits, or Any
 	Unmatched     = "unmatched"      // whether it is queued because no member at work may take it
+	Junk          = "junk"           // whether it is closed as junk
 	OpenedAfter   = "opened_after"   // a time, or an age such as 2d
 	OpenedBefore  = "opened_before"  // same format as OpenedAfter
 	ReturnedAfter = "returned_after" // when a customer's message last reopened it; same format
@@ -68,12 +69,13 @@ var enumerations = map[string][]string{
 	Unseen:    {"true", "false"},
 	Unread:    {"true", "false"},
 	Unmatched: {"true", "false"},
+	Junk:      {"true", "false"},
 	Waiting:   append([]string{Any}, store.WaitReasonNames...),
 }
 
 var fields = []string{
 	Assignee, Follower, Team, Inbox, Contact, Owner, Source, Status, State, Direction, Kind, Tag, Priority, Unread, SLA,
-	OpenedAfter, OpenedBefore, Replied, ReturnedAfter, Unseen, Waiting, Unmatched,
+	OpenedAfter, OpenedBefore, Replied, ReturnedAfter, Unseen, Waiting, Unmatched, Junk,
 }
 
 // Fields returns all field names in canonical order.

@@ -14,6 +14,7 @@ var briefEvents = map[store.EventType]string{
 	store.MessageSent:           "Message sent",
 	store.LeadWorked:            "Lead worked",
 	store.TurnRefunded:          "Turn refunded",
+	store.CreditCancelled:       "Refund cancelled",
 }
 
 // briefKinds holds the text that follows "Assigned to Ann", keyed by kind of decision.

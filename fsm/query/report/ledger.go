@@ -121,29 +121,37 @@ func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDi
 			return
 		}
 	case store.TurnRefunded:
-		l.markRefunded(s, rec)
+		l.setRefunded(s, rec, true)
 	case store.TurnsCredited, store.CreditCancelled, store.SkipPlanned, store.SkipCancelled:
-		l.addAdjustment(s, rec.ID)
+		if rec.Conversation == 0 {
+			l.addAdjustment(s, rec.ID)
+		} else if cancelled, found := s.Records.ByID(rec.ID); found { // by undoing junk
+			l.setRefunded(s, &cancelled, false)
+		}
 		return
 	default:
 	}
 	l.cases.addRecord(rec, staff)
 }
 
-// markRefunded marks a turn as refunded.
-func (l *EventLedger) markRefunded(s *store.State, refund *store.Record) {
+// setRefunded marks a turn as refunded, or as kept again.
+func (l *EventLedger) setRefunded(s *store.State, refund *store.Record, isRefunded bool) {
+	oldKind, newKind, oldRoute, newRoute := visitTurn, visitRefunded, routeTurn, routeRefundedTurn
+	if !isRefunded {
+		oldKind, newKind, oldRoute, newRoute = newKind, oldKind, newRoute, oldRoute
+	}
 	rec, _ := s.Records.ByID(refund.Refunds)
 	instant := Period{FromMs: rec.TimeMs, ToMs: rec.TimeMs + 1}
 	visits, moves := sliceInPeriod(l.slots, instant), sliceInPeriod(l.moves, instant)
 	if i := slices.IndexFunc(visits, func(at ringVisit) bool {
-		return at.kind == visitTurn && at.seq == rec.Seq && at.conversation == rec.Conversation && at.agent == refund.Agent
+		return at.kind == oldKind && at.seq == rec.Seq && at.conversation == rec.Conversation && at.agent == refund.Agent
 	}); i >= 0 {
-		visits[i].kind = visitRefunded
+		visits[i].kind = newKind
 	}
 	if i := slices.IndexFunc(moves, func(m move) bool {
-		return m.route == routeTurn && m.seq == rec.Seq && m.conversation == rec.Conversation && m.agent == refund.Agent
+		return m.route == oldRoute && m.seq == rec.Seq && m.conversation == rec.Conversation && m.agent == refund.Agent
 	}); i >= 0 {
-		moves[i].route = routeRefundedTurn
+		moves[i].route = newRoute
 	}
 }
 

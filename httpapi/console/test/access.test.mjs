@@ -150,7 +150,7 @@ test("an offer and the Settings menu are accessible, and fit on a phone", async 
   await assertAccessible(page, "offer");
   await showScreen(page, `conversations/${item}`);
   const [offer, actions] = await Promise.all([".offers", ".conversation-actions"].map((part) => page.locator(part).boundingBox()));
-  assert.ok(offer.y + offer.height <= actions.y, "the offer covers the conversation's actions");
+  assert.ok(actions.y + actions.height <= offer.y, "the offer covers the conversation's actions");
   await showScreen(page, "now");
   await page.setViewportSize({ width: 360, height: 740 });
   await waitUntilSettled(page);

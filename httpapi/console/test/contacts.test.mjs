@@ -87,9 +87,10 @@ test("S4.18 S4.20 S4.21 a tag, a region and a field that are set by hand route t
 });
 
 test("an address that belongs to another contact is rejected and stays in the field", async () => {
-  const [taken] = (await api("GET", `/contacts/${ann.contact}`)).addresses;
+  const holder = await api("GET", `/contacts/${ann.contact}`);
+  const [taken] = holder.addresses;
   await fillField("Add address", taken);
-  await toast(ann.contact);
+  await toast(holder.name);
   assert.equal(await page.getByLabel("Add address").inputValue(), taken);
   await fillField("Add address", "bob@example.com");
   await button("Remove bob@example.com").click();

@@ -20,7 +20,9 @@ var decisionRoutes = []rest.Route{
 		Description: "A supervisor of the decision's team, or a system, can undo a conversation's latest decision within 24 hours. " +
 			"The previous assignee gets the conversation back. A conversation that was queued returns to the queue at its " +
 			"original age. It is held instead if the queue would immediately assign it to the same agent, or if it was " +
-			"unassigned before. Any turn that was used is refunded.",
+			"unassigned before. Any turn that was used is refunded, and the assignment leaves quotas and totals. For one minute, " +
+			"an agent can undo their own claim, assignment, transfer or requeue, unless a colleague who got the conversation has " +
+			"opened it, or the agent would get it back and has received other work since.",
 		Rejections: []store.RejectionReason{store.NotPermitted, store.Superseded, store.UndoTooLate, store.NothingToUndo, store.ConversationClosed, store.TooManyRefunds},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/decisions", Permission: "decisions.read", Query: rest.ListParameters("conversation", "team", "agent", "explain"), Action: rest.ListAction[render.DecisionView](listDecisions), RouteDoc: rest.RouteDoc{

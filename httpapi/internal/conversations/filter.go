@@ -123,6 +123,10 @@ func (r *filterResolver) addField(w *store.ConversationFilter, field string, val
 		w.WaitTests = append(w.WaitTests, func(c *store.Conversation) bool {
 			return slices.Contains(values, strconv.FormatBool(isUnmatched(c)))
 		})
+	case filter.Junk:
+		w.WaitTests = append(w.WaitTests, func(c *store.Conversation) bool {
+			return slices.Contains(values, strconv.FormatBool(v.JunkMarkOf(c) != nil))
+		})
 	case filter.Tag:
 		w.Tags = append(w.Tags, store.NewValueSetFilter(values...))
 	case filter.OpenedAfter, filter.OpenedBefore, filter.ReturnedAfter:

@@ -1,8 +1,12 @@
 package conversations
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
@@ -24,8 +28,8 @@ var junkRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/junk", Permission: "decisions.refund",
 		Action: rest.CommandAction[fsm.UndoJunk](renderConversation), RouteDoc: rest.RouteDoc{
 			ID: "undoJunk", Summary: "Undo marking a conversation as junk", Tag: "conversations",
-			Description: "Reopens the conversation for its assignee, restores the owner unless the contact has a new one, lifts a block " +
-				"that the action set, and cancels the refund if it is unused.",
+			Description: "Reopens the conversation for its assignee or at its place in the queue, restores the owner unless the contact " +
+				"has a new one, lifts a block that the action set, and cancels the refund. The turn counts in quotas and reports again.",
 			Rejections: []store.RejectionReason{
 				store.NothingToUndo, store.NotForLeads, store.InboxRemoved, store.NotPermitted, store.UpgradeUnfinished,
 			},
@@ -65,4 +69,24 @@ func getJunkOptions(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, c.ConversationNotFound(v, c.Path["id"])
 	}
 	return rest.OKResponse(v, junkOptionsView{fsm.CanBlockAsJunk(v, v.ContactOf(row))})
+}
+
+// A junkEntryView is what marking a conversation as junk has done to its contact.
+type junkEntryView struct {
+	RemovedOwner *string `json:"removed_owner"` // The id of the agent who has lost the contact.
+	Blocked      bool    `json:"blocked"`       // Whether the action has blocked the contact.
+}
+
+// addJunkToTimeline describes the junk mark of c in the entry that closed it. The entries are newest first.
+func addJunkToTimeline(v *store.State, c store.Conversation, entries []timelineEntryView) {
+	mark := v.MessageHints.OfConversation(c.Handle).Junk
+	at := slices.IndexFunc(entries, func(entry timelineEntryView) bool {
+		return mark != nil && entry.atMs == mark.ClosedMs && entry.Event == store.ConversationIsClosed.String()
+	})
+	if at < 0 {
+		return
+	}
+	entry := &entries[at]
+	entry.Junk = &junkEntryView{RemovedOwner: render.AgentIDOrNull(v, mark.Owner), Blocked: mark.HasBlocked}
+	entry.Sentence += " " + explain.DescribeJunk(v, *mark)
 }

@@ -62,6 +62,8 @@ type timelineEntryView struct {
 	MissedRules []missedRuleView `json:"missed_rules,omitempty"`
 	// `sentence` without the rules that did not match, for a client that shows `missed_rules` itself. Omitted like that field.
 	SentenceWithoutMisses string `json:"sentence_without_misses,omitempty"`
+	// On the entry that closed a conversation that is marked as junk, what else the mark has changed. Omitted otherwise.
+	Junk *junkEntryView `json:"junk,omitempty"`
 }
 
 func getTimeline(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -104,6 +106,7 @@ func viewTimeline(v *store.State, by fsm.Caller, row store.Conversation) Timelin
 		visible := by.VisibleRecord(v, rec)
 		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, visible, findVisibleMisses(v, by, row, visible)))
 	}
+	addJunkToTimeline(v, row, timeline.Moments)
 	slices.Reverse(timeline.Moments)
 	return timeline
 }

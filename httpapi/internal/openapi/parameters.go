@@ -183,6 +183,7 @@ var sharedParameterDocs = map[string]rest.ParameterDoc{
 	"notify":         {Description: "Only events that notify this agent on the stream channel, according to their preferences.", Schema: ""},
 	"of":             {Description: "The version to use: `draft` (the default) or `live`, the published version.", Schema: `{"type":"string","enum":["draft","live"]}`},
 	"opened_after":   {Description: "Only conversations opened after this timestamp or age (`30s`, `5m`, `2h`, `7d`).", Schema: rest.SinceSchema},
+	"junk":           {Description: "Only conversations that are closed as junk (`true`), or only the others (`false`)."},
 	"unmatched":      {Description: "Only conversations that wait because no member at work may take them (`true`), or only the others."},
 	"unseen":         {Description: "Only conversations that the assignee has yet to read (`true`), or only the others (`false`)."},
 	"waiting":        {Description: "Only customers who wait for one of these reasons. `any` selects every wait that is not intended."},

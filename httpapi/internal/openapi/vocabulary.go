@@ -327,6 +327,7 @@ var componentNames = map[string]string{
 	"teams.hoursView":                      "ScheduleHours",
 	"render.messageView":                   "EventMessage",
 	"render.unmatchedRuleView":             "RuleMissed",
+	"conversations.junkEntryView":          "StoryJunk",
 	"conversations.timelineEntryView":      "StoryMoment",
 	"teams.notificationPreferences":        "NoticePreferences",
 	"teams.skipDecisionView":               "PassedOverDecision",

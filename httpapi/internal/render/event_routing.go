@@ -32,7 +32,7 @@ type routingView struct {
 	// or ends without an event, such as `drain_allowance`. In other turns, those of them who have a
 	// planned skip.
 	Paused []store.AgentID `json:"paused,omitempty"`
-	// In `turn.refunded`, when the refunded turn counted towards the team's rate limit, in Unix milliseconds.
+	// In `turn.refunded` or an undo, when the assignment had counted towards the team's rate limit, in Unix milliseconds.
 	ChargedMs int64 `json:"charged_at_ms,omitempty"`
 	// For a lead without an inbox, the inbox of its first form, whose access list applies.
 	FormInbox *string `json:"form_inbox,omitempty"`

@@ -34,6 +34,10 @@ func (c *agentCounter) add(e *Event) {
 		if turn, _ := ParseEventID(e.Data.Refunds); turn.Compare(c.first) >= 0 { // an earlier turn was never counted
 			c.countsFor(team, e.Data.Agent).Turns--
 		}
+	case e.Type == "turn.credit_cancelled" && e.Data.Conversation != "": // junk was undone
+		if turn, _ := ParseEventID(e.Data.Refunds); turn.Compare(c.first) >= 0 {
+			c.countsFor(team, e.Data.Agent).Turns++
+		}
 	case e.Type == "offer.declined", e.Type == "offer.timed_out":
 		c.countsFor(team, e.Data.Agent).Skipped["declined"]++
 	case d == nil:

@@ -45,8 +45,11 @@ type conversation struct {
 
 	reservation *reservation // nil unless it waits for an agent whom the events name
 
-	openedAt   uint64 // the seq of its opening, or of its reopening after a close; 0: unknown
-	reservedAt uint64 // the seq from which it has waited for one agent; 0: it does not
+	openedAt         uint64    // the seq of its opening, or of its reopening after a close; 0: unknown
+	reservedAt       uint64    // the seq from which it has waited for one agent; 0: it does not
+	latestDecision   *Decision // nil if it is not in the history
+	latestDecisionMs int64
+
 	restoredAt uint64 // the queue position that an undo of the latest decision restores; 0: none, or unknown
 }
 
@@ -156,6 +159,8 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 	}
 	c.restoredAt = previous.QueuedAt
 	v.countDecisionInTotal(d, c)
+	v.uncountUndone(e, previous)
+	c.latestDecision, c.latestDecisionMs = d, v.nowMs
 	v.moveLoadTo(c, to)
 	c.assignee, c.decided, c.offeredTo, c.endedSeq = d.Assignee, true, d.OfferedTo, 0
 	switch {

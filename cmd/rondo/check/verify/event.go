@@ -98,6 +98,7 @@ type Decision struct {
 	Trigger          string         `json:"trigger"`
 	Reason           string         `json:"reason"`
 	Restriction      string         `json:"restriction"`
+	Undoes           string         `json:"undoes"`
 	Assignee         string         `json:"assignee"`
 	OfferedTo        string         `json:"offered_to"`
 	PreviousAssignee string         `json:"previous_assignee"`

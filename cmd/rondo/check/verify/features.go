@@ -30,6 +30,7 @@ const (
 	regionSpellings             feature = 17 // A region matches in any case, and by its country if no member has it.
 	longestWaitingFirst         feature = 17 // A queued customer also waits for their owner and their fallback agent.
 	putBackInPlace              feature = 17 // After an undo or a supervisor's requeue, the former assignee serves others first.
+	undoUncounts                feature = 17 // Undoing an assignment that used no turn takes it off the quota and the total.
 	ownersServeInbox            feature = 17 // A contact's owner must be an inbox member, and have the required language and skills.
 	peopleTakeOver              feature = 17 // A pending conversation can be claimed from its bot, and the bot's transfer hands it off.
 	fullBotsBypassed            feature = 17 // An inbox's bot gets no new conversation at its own limit.

@@ -1,6 +1,9 @@
 package verify
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Under fewest_given, the eligible member with the lowest level is next. A level counts a member's
 // assignments and skipped turns in the period, and is at most max_catch_up below the team's highest.
@@ -47,15 +50,45 @@ func (v *Verifier) countDecisionInTotal(d *Decision, c *conversation) {
 		t.uncountedMs = v.nowMs
 		return
 	}
-	m, r := t.members[d.Assignee], t.config.Rotation
-	switch {
-	case m == nil, d.Kind == "bot", d.Kind == "undo", slices.Contains(d.Notes, "not_in_total"):
-	case !r.CountOwned && slices.Contains([]string{"owner", "account_owner", "last_assignee"}, d.Kind):
-	case !r.CountManual && slices.Contains([]string{"manual", "claim", "transfer"}, d.Kind):
+	switch m := t.members[d.Assignee]; {
+	case m == nil, !t.countsInTotal(d):
 	case d.usedCredit(), d.Kind == "offer" && c.onCredit:
 		m.addToTotal(v.nowMs, 0)
 	default:
 		m.addToTotal(v.nowMs, 1)
+	}
+}
+
+func (t *team) countsInTotal(d *Decision) bool {
+	switch {
+	case d.Kind == "bot", d.Kind == "undo", slices.Contains(d.Notes, "not_in_total"):
+		return false
+	case slices.Contains([]string{"owner", "account_owner", "last_assignee"}, d.Kind):
+		return t.config.Rotation.CountOwned
+	default:
+		return t.config.Rotation.CountManual || !slices.Contains([]string{"manual", "claim", "transfer"}, d.Kind)
+	}
+}
+
+// uncountUndone follows e if it undoes an assignment that used no turn. previous is the conversation before e.
+func (v *Verifier) uncountUndone(e *Event, previous *conversation) {
+	t, undone := v.team(previous.team), previous.latestDecision
+	m := t.members[e.Data.Decision.PreviousAssignee]
+	if m == nil || e.Data.Decision.Undoes == "" || !v.mayHave(undoUncounts) {
+		return
+	}
+	if ms := e.Data.Routing.ChargedMs; ms != 0 {
+		m.refundRateCharge(e.Data.Decision.Undoes, ms)
+		m.refundedSeq = e.Data.Seq
+		v.markTouched(m.agent)
+	}
+	if undone == nil || t.unknownConfigReason() != "" {
+		t.uncountedMs = v.nowMs
+		return
+	}
+	wasCounted := !undone.ConsumedTurn && undone.Assignee != undone.PreviousAssignee && t.countsInTotal(undone)
+	if total := periodTotals(t, v.nowMs)[m]; wasCounted && previous.latestDecisionMs >= total.fromMs {
+		m.addToTotal(v.nowMs, -min(total.level, 1))
 	}
 }
 
@@ -85,6 +118,10 @@ func (v *Verifier) applyTurnCredit(e *Event) {
 	case e.Type == "turn.credited":
 		m.team.grantCredits(credit{member: m, seq: e.Data.Seq, expiresMs: v.nowMs + grantLifetimeMs}, e.Data.Turns)
 	case e.Data.Refunds != "":
+		if !e.Data.From.IsZero() {
+			m.rateCharges = append(m.rateCharges, rateCharge{e.Data.Refunds, e.Data.From.UnixMilli()})
+			slices.SortStableFunc(m.rateCharges, func(a, b rateCharge) int { return cmp.Compare(a.ms, b.ms) })
+		}
 		isDropped := false
 		m.team.dropCredits(func(c credit) bool {
 			isFromBaseline := c.refunds == "" && c.ring != nil && c.member == m && c.expiresMs == e.Data.Until.UnixMilli()

@@ -129,8 +129,9 @@ func (a bulkAction) command(o *cli.Options) *cobra.Command {
 // selectRows returns the rows that the action applies to, in the order of their requests.
 func (a bulkAction) selectRows(rows []bulkRow) []bulkRow {
 	switch a.use {
-	case "not-junk":
-		return slices.DeleteFunc(rows, func(row bulkRow) bool { return !row.Junk })
+	case "not-junk": // assigned ones first, so that they take their slots back
+		rows = slices.DeleteFunc(rows, func(row bulkRow) bool { return !row.Junk })
+		slices.SortStableFunc(rows, func(x, y bulkRow) int { return min(len(y.Assignee), 1) - min(len(x.Assignee), 1) })
 	case "junk": // unassigned ones first, or they would take the freed slots and use more turns
 		slices.SortStableFunc(rows, func(x, y bulkRow) int { return min(len(x.Assignee), 1) - min(len(y.Assignee), 1) })
 	}

@@ -132,7 +132,7 @@ var conversationActions = []action{
 	{use: "junk CONVERSATION", short: "Close a conversation as junk, remove the owner it created and refund its turn",
 		args: []string{"conversations"}, route: "PUT /v1/conversations/{0}/junk", show: showMarkedJunk,
 		fields: []catalog.Field{{Pointer: "/block", Kind: catalog.Bool, Flag: "block", Help: blockJunkHelp}}},
-	{use: "not-junk CONVERSATION", short: "Undo junk: restore the assignee and the owner, and cancel an unused refund",
+	{use: "not-junk CONVERSATION", short: "Undo junk: restore the assignee and the owner, and cancel the refund",
 		args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/junk", show: showAction},
 	{use: "reopen CONVERSATION", short: "Reopen a conversation", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/reopen", show: showAction, supportsWait: true},
 	{use: "tag CONVERSATION TAG", short: "Add a tag to a conversation",

@@ -47,7 +47,7 @@ func (f *filterFlags) addFlags(cmd *cobra.Command, o *cli.Options, n *catalog.Re
 }
 
 // flagFilters are the boolean filters, whose value is optional.
-var flagFilters = []string{"unread", "unseen", "unmatched", "known", "blocked"}
+var flagFilters = []string{"unread", "unseen", "unmatched", "junk", "known", "blocked"}
 
 // query returns the query parameters. Individual flags override --filter.
 func (f *filterFlags) query() (url.Values, error) {

@@ -117,7 +117,7 @@ func filterHelp(name string) string {
 		return "only those that their assignee has yet to read (unread in the console); use =false for the opposite"
 	case "unmatched":
 		return "only those that are queued because no member at work may take them; use =false for the opposite"
-	case "known", "blocked", "replied":
+	case "known", "blocked", "replied", "junk":
 		return "only items that are " + name + "; use =false for the opposite"
 	case "waiting":
 		return "why the customer waits: " + strings.Join(filterEnumValues(name), ", ")

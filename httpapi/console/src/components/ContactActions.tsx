@@ -93,8 +93,17 @@ function ConfirmPrompt({ question, confirmLabel, run, onClose }: Confirmation & 
 export function mergeConfirmation(into: Contact, from: Contact): Confirmation {
   const label = (contact: Contact) => [...new Set([contactName(contact), contact.addresses[0]])].filter(Boolean).join(", ");
   const placeholders = { into: label(into), from: label(from) };
+  const values = ({ language, region, fields }: Contact): Record<string, string | null> => ({
+    [t.details.language]: language,
+    [t.details.region]: region,
+    ...fields,
+  });
+  const kept = values(into);
+  const dropped = Object.entries(values(from)).flatMap(([field, value]) =>
+    value && kept[field] && kept[field] !== value ? interpolate(t.contacts.mergeDrops, { field, value, kept: kept[field] }) : [],
+  );
   return {
-    question: interpolate(t.contacts.merging, placeholders),
+    question: [interpolate(t.contacts.merging, placeholders), ...dropped].join(" "),
     confirmLabel: t.contacts.mergeNow,
     run: () =>
       runAction(

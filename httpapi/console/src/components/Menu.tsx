@@ -42,7 +42,8 @@ export function Menu({ class: className = "button", name, title, button, hotkey,
     const left = document.dir === "rtl" ? from.right - own.width : from.left;
     const below = from.bottom + 6 + own.height < innerHeight;
     dialog.current.style.left = `${Math.max(8, Math.min(innerWidth - own.width - 8, left))}px`;
-    dialog.current.style.top = `${Math.max(8, below ? from.bottom + 6 : from.top - own.height - 6)}px`;
+    const top = below ? from.bottom + 6 : from.top - own.height - 6;
+    dialog.current.style.top = `clamp(8px, ${top}px, 100dvh - var(--above-offers) - ${own.height + 8}px)`;
   }, [open]);
   // The browser returns the focus to the button before it fires the close event.
   const close = () => dialog.current?.close();

@@ -16,18 +16,46 @@ interface ActionFeedback<N extends CallName> {
   onSuccess?: (response: Calls[N]["answer"]) => void;
   /** The expected revision. The write is rejected if the resource has changed since. */
   seenRevision?: number;
+  /** Runs instead of showing a rejection with one of these codes. */
+  onRejected?: Partial<Record<Problem["code"], () => void>>;
 }
 
 /** Operations on these resources emit an event for every change, so a write without an event changed nothing. */
 const emitsEvents = /^\w+ \/v1\/(accounts|agents|contacts|conversations|decisions|groups|inboxes|offers|rules|schedules|teams|views)\//;
 const emitsNoEvents = /\/(sessions|invite|identity(\/[\w-]+)?|calendar|heartbeat|qualify|read)$/;
 
+const repeatWindowMs = 2000;
+let latest: { request: string; hasSucceeded: Promise<boolean>; endedAt?: number } | undefined;
+
+/** Only a click on the same button repeats an action. */
+let lastButton: Element | null = null;
+function noteClick({ target }: Event): void {
+  const button = target instanceof Element ? target.closest("button") : null;
+  if (button !== lastButton) latest = undefined;
+  lastButton = button;
+}
+addEventListener("click", noteClick, { capture: true });
+
 /**
  * Sends a write, retrying with the same idempotency key while no node responds, and shows the outcome in a
  * toast. A write that changed nothing says so instead, and offers no undo, which would revert an earlier change.
- * Returns whether the write succeeded.
+ * Returns whether the write succeeded. A second click waits for the first. It is sent, because some writes add up, but if
+ * it has nothing left to do, the first one's toast stays.
  */
 export async function runAction<N extends CallName>(name: N, args: Given<N>, feedback: ActionFeedback<N> = {}): Promise<boolean> {
+  const request = JSON.stringify([name, args]);
+  const first = latest?.request === request && Date.now() - (latest.endedAt ?? Infinity) < repeatWindowMs ? latest : undefined;
+  const send = (isRepeat: boolean) => sendAction(name, args, feedback, isRepeat ? () => {} : showToast);
+  const own: typeof latest = { request, hasSucceeded: first ? first.hasSucceeded.then(send) : send(false) };
+  const { hasSucceeded } = own;
+  if (first) own.hasSucceeded = hasSucceeded.then((done) => done || first.hasSucceeded); // for a third click
+  latest = own;
+  return hasSucceeded.finally(() => {
+    own.endedAt = Date.now();
+  });
+}
+
+async function sendAction<N extends CallName>(name: N, args: Given<N>, feedback: ActionFeedback<N>, showNoEffect: (text: string) => void) {
   const request = writeRequest(name, args);
   const { successMessage, undo, seenRevision } = feedback;
   let response: Calls[N]["answer"] | undefined;
@@ -35,18 +63,21 @@ export async function runAction<N extends CallName>(name: N, args: Given<N>, fee
     const { data, eventless, tag } = await api.call(name, args, seenRevision === undefined ? {} : { match: `"${seenRevision}"` });
     response = withOwnRevision(data, tag);
     if (eventless && emitsEvents.test(name) && !emitsNoEvents.test(name)) {
-      if (successMessage) showToast(t.actions.unchanged);
+      if (successMessage) showNoEffect(t.actions.unchanged);
       return true;
     }
   } catch (error) {
     if (!(error instanceof NoAnswer && error.outcome === "committed")) {
-      showToast(error instanceof Refusal ? describeRejection(error.problem) : formatError(error));
+      const handle = error instanceof Refusal && feedback.onRejected?.[error.problem.code];
+      if (handle) handle();
+      else if (error instanceof Refusal) showNoEffect(describeRejection(error.problem));
+      else showToast(formatError(error));
       return false;
     }
   }
   const text = typeof successMessage === "function" ? response && successMessage(response) : successMessage;
   if (!text) return true;
-  if (typeof text !== "string") showToast(text.unchanged);
+  if (typeof text !== "string") showNoEffect(text.unchanged);
   else showToast(text, undo && response !== undefined ? { name: t.actions.undo, run: () => undo(response) } : undefined, request);
   if (response !== undefined) feedback.onSuccess?.(response);
   return true;
@@ -69,3 +100,6 @@ export function describeRejection(problem: Problem): string {
     return interpolate(t.errors.reassigned, { agent: agentName(problem.assignee) });
   return describeProblem(problem);
 }
+
+/** The second click of a double click would act on the next item, which has already taken the place of the first. */
+export const isSecondClick = (event: MouseEvent) => event.detail > 1 && (event as PointerEvent).pointerType === "mouse";

@@ -121,7 +121,11 @@ export async function loadCurrentUser(): Promise<boolean> {
 }
 
 export async function signOut(): Promise<void> {
-  if (!currentUser.value?.controlled) return viewAs("");
+  if (!currentUser.value?.controlled) {
+    leaving = true;
+    sessionStorage.clear();
+    return viewAs("");
+  }
   let nextPage: string | undefined;
   signingOut = true;
   try {

@@ -1,4 +1,4 @@
-import type { Calls, Conversation } from "../../client/rondo";
+import type { Calls, Conversation, StoryJunk } from "../../client/rondo";
 import { interpolate, t } from "../texts";
 import { agentName, teamName } from "./directory";
 
@@ -29,4 +29,11 @@ export function describeJunk({ refunded, owner_removed: ownerRemoved, blocked }:
   const texts = t.junk;
   const effects = [texts.closed, refunded && texts.refunded, ownerRemoved && texts.ownerRemoved, blocked && texts.blocked];
   return effects.filter(Boolean).join(" ");
+}
+
+/** The timeline's text for a junk mark, in languages other than the API's. */
+export function describeJunkMark({ removed_owner: owner, blocked }: StoryJunk): string {
+  const texts = t.junk;
+  const lostOwner = owner && interpolate(texts.lostOwner, { agent: agentName(owner) });
+  return [texts.marked, lostOwner, blocked && texts.blocked].filter(Boolean).join(" ");
 }

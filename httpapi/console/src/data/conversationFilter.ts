@@ -27,6 +27,7 @@ export const filterNames = [
   "replied",
   "returned_after",
   "unmatched",
+  "junk",
 ] as const;
 
 export type FilterName = (typeof filterNames)[number];

@@ -2,7 +2,6 @@ import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { Refusal } from "../../client/rondo";
 import { t } from "../texts";
-import { isLeavingToSignIn } from "./api";
 import { applyEdits, type DraftEdits, type FieldMergers, formKeys, withoutSecrets } from "./edits";
 import { formatError, getFieldErrors } from "./errors";
 import { isEqual } from "./merge";
@@ -57,18 +56,7 @@ export interface Draft<F> {
   fieldErrors: Record<string, string>;
 }
 
-/** The subjects of the forms that this page has shown. */
-const subjects = new Set<string>();
-
-function getEdits<F extends object>(subject: string) {
-  subjects.add(subject);
-  return storedDraft<DraftEdits<F>>(`form ${subject}`, withoutSecrets);
-}
-
-// Drafts are deleted with the tab, and a page cannot tell closing from reloading.
-addEventListener("beforeunload", (event) => {
-  if (!isLeavingToSignIn() && [...subjects].some((subject) => getEdits(subject)[0].value)) event.preventDefault();
-});
+const getEdits = <F extends object>(subject: string) => storedDraft<DraftEdits<F>>(`form ${subject}`, withoutSecrets);
 
 function hasWarning(row: { revision: number; warnings?: Array<{ code: string }> }, code: string): boolean {
   return row.warnings?.some((warning) => warning.code === code) ?? false;

@@ -1,5 +1,5 @@
 import { type Signal, signal } from "@preact/signals";
-import { currentUser } from "./api";
+import { currentUser, isLeavingToSignIn } from "./api";
 import { baseUrl } from "./baseUrl";
 
 // Unsent input is stored per user in the tab's session storage. It survives navigation, a reload and signing in
@@ -7,8 +7,13 @@ import { baseUrl } from "./baseUrl";
 
 const drafts = new Map<string, Signal<unknown>>();
 
-/** Whether a draft that this page has shown is unsent. */
-export const hasDrafts = () => [...drafts.values()].some((draft) => draft.peek() !== undefined);
+/** Whether a draft that this page has shown is unsent. A key that starts with "progress" holds the state of a wizard, and no input. */
+export const hasDrafts = () => [...drafts].some(([key, draft]) => draft.peek() !== undefined && !key.includes(" progress "));
+
+// Drafts are deleted with the tab, and a page cannot tell closing from reloading.
+addEventListener("beforeunload", (event) => {
+  if (!isLeavingToSignIn() && hasDrafts()) event.preventDefault();
+});
 
 /**
  * Returns the current user's draft under a key, and a function that replaces it. Storing undefined deletes it.

@@ -1,16 +1,21 @@
 import type { Conversation, ConversationChange, Decision } from "../../client/rondo";
 import { t } from "../texts";
 import { runAction } from "./actions";
+import { isUpgradedTo } from "./api";
 import { teams } from "./directory";
 import { canSupervise, canSuperviseTeam } from "./roles";
 
 /** Restores the previous assignee after a change that used no turn, unless the conversation has been reassigned since. */
-export function restoreAssignee({ id, assignee, assignment }: Conversation, { conversation, decision }: ConversationChange): void {
-  // Reports count a second assignment as manual, but not an undo. An undo could put a queued customer on hold, though.
-  if (assignment.state !== "waiting" && decision && canUndoDecision(conversation?.team ?? null)) {
-    undoDecision(decision);
-    return;
-  }
+export function restoreAssignee(before: Conversation, change: ConversationChange): void {
+  // Reports, totals and quotas count a second assignment, but not an undo. An agent's undo has limits that an assignment lacks.
+  const { conversation, decision } = change;
+  const canUndo = isUpgradedTo(17) || (before.assignment.state !== "waiting" && canUndoDecision(conversation?.team ?? null));
+  const assignAgain = () => reassign(before, change);
+  if (decision && canUndo) undoDecision(decision, assignAgain);
+  else assignAgain();
+}
+
+function reassign({ id, assignee, assignment }: Conversation, { conversation, decision }: ConversationChange): void {
   const path = { id };
   const body = { if_assignee: conversation?.assignee ?? null, ...(decision && { if_decision: decision.id }) };
   const after = { successMessage: t.actions.undone };
@@ -19,11 +24,13 @@ export function restoreAssignee({ id, assignee, assignment }: Conversation, { co
   else void runAction("DELETE /v1/conversations/{id}/assignee", { path, body }, after);
 }
 
-/** Undoing a decision also refunds the turn, so only the team's supervisors may do it. */
+/** Whether the user supervises a team, and so may undo any of its decisions. */
 export function canUndoDecision(team: string | null): boolean {
   const found = teams.value.get(team ?? "");
   return canSupervise() || (found !== undefined && canSuperviseTeam(found));
 }
 
-export const undoDecision = (decision: Pick<Decision, "id">) =>
-  void runAction("POST /v1/decisions/{id}/undo", { path: { id: decision.id }, body: {} }, { successMessage: t.actions.undone });
+export function undoDecision({ id }: Pick<Decision, "id">, otherwise?: () => void): void {
+  const onRejected = otherwise ? { undo_too_late: otherwise, not_permitted: otherwise } : {};
+  void runAction("POST /v1/decisions/{id}/undo", { path: { id }, body: {} }, { successMessage: t.actions.undone, onRejected });
+}

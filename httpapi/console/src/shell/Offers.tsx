@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Offer } from "../../client/rondo";
 import { Interpolate } from "../components/Interpolate";
 import { ElapsedTime } from "../components/time";
-import { runAction } from "../data/actions";
+import { isSecondClick, runAction } from "../data/actions";
 import { api } from "../data/api";
 import { myOffers } from "../data/attention";
 import { clusterNow, secondTick } from "../data/clock";
@@ -14,11 +14,19 @@ import { priorityName } from "../screens/timeline/priority";
 import { interpolate, t } from "../texts";
 import { announce } from "./alerts";
 
-/** The current agent's open offers. They float above every screen and dialog. */
+/** The current agent's open offers. They have a strip of their own at the bottom, which screens and dialogs leave free. */
 export function Offers() {
   const offers = myOffers.value;
+  const strip = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() => {
+      document.documentElement.style.setProperty("--offers", `${strip.current?.offsetHeight ?? 0}px`);
+    });
+    if (strip.current) observer.observe(strip.current);
+    return () => observer.disconnect();
+  }, []);
   return (
-    <div class="offers">
+    <div ref={strip} class="offers">
       {offers.map((offer) => (
         <OfferCard key={offer.id} offer={offer} />
       ))}
@@ -34,7 +42,8 @@ function OfferCard({ offer }: { offer: Offer }) {
   const [declining, setDeclining] = useState(false);
   useEffect(() => announce(t.frame.offerWaits), []);
   useEffect(hurryRotations, []);
-  const accept = async () => {
+  const accept = async (event: MouseEvent) => {
+    if (isSecondClick(event)) return;
     const done = await runAction("POST /v1/offers/{id}/accept", { path, body: {} } as never, {
       successMessage: interpolate(t.actions.yours, { customer }),
     });

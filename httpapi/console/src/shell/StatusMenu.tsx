@@ -26,8 +26,11 @@ function setMyStatus(
   details: Partial<Pick<Presence, "reason" | "until" | "deputy">> = {},
 ) {
   const message = status === "available" ? t.userMenu.back : interpolate(t.userMenu.away, { status: t.status[status] ?? status });
+  // Only Available ends a running time off.
+  const successMessage = ({ presence: now }: Agent) =>
+    now.status === "away" && status !== "away" ? interpolate(t.userMenu.staysAway, { details: describeStatus(now) }) : message;
   const body = { status, ...details, lease_seconds: presence.lease_seconds };
-  return runAction("PUT /v1/agents/{id}/presence", { path: { id }, body }, { successMessage: message });
+  return runAction("PUT /v1/agents/{id}/presence", { path: { id }, body }, { successMessage });
 }
 
 /** Shows and sets the user's own status. After an absence is chosen, the menu stays open for its reason and duration. */

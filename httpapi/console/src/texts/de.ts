@@ -398,6 +398,7 @@ export const de: Texts = {
     shortcuts: "Tastenkürzel",
     back: "Sie sind verfügbar und nehmen wieder an der Rotation teil.",
     away: "Ihr Status ist jetzt „{status}“.",
+    staysAway: "Ihre Abwesenheit läuft weiter: {details}.",
   },
 
   reports: {

@@ -414,6 +414,7 @@ export const en = {
     shortcuts: "Keyboard shortcuts",
     back: "You are available and back in the rotation.",
     away: "Your status is now {status}.",
+    staysAway: "Your time off continues: {details}.",
   },
 
   reports: {

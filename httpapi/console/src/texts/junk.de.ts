@@ -10,6 +10,8 @@ export const junk: Texts["junk"] = {
   confirm: "Als Spam schließen",
   titleAndBlock: "Als Spam schließen und die Kontakte blockieren",
   closed: "Als Spam geschlossen.",
+  marked: "Als Spam markiert.",
+  lostOwner: "{agent} wurde als Betreuer des Kontakts entfernt.",
   refunded: "Die Zuweisung wird nicht angerechnet.",
   ownerRemoved: "Der Betreuer wurde entfernt.",
   blocked: "Der Kontakt ist blockiert.",

@@ -9,6 +9,8 @@ export const junk = {
   confirm: "Close as junk",
   titleAndBlock: "Close as junk and block the contacts",
   closed: "Closed as junk.",
+  marked: "Marked as junk.",
+  lostOwner: "{agent} was removed as the contact’s owner.",
   refunded: "The turn was refunded.",
   ownerRemoved: "The owner was removed.",
   blocked: "The contact is blocked.",

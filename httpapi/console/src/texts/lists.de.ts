@@ -33,6 +33,7 @@ export const lists: Texts["lists"] = {
     unread: "Neue Nachrichten",
     unseen: "Lesestatus",
     unmatched: "Passender Agent im Dienst",
+    junk: "Spam",
     waiting: "Kunde wartet",
     opened_after: "Neuer als",
     replied: "Antwort",
@@ -57,6 +58,7 @@ export const lists: Texts["lists"] = {
   directions: { inbound: "Eingehend", outbound: "Ausgehend" },
   kinds: { conversation: "Konversation", lead: "Lead" },
   unread: { true: "Ja", false: "Nein" },
+  junk: { true: "Nur Spam", false: "Ohne Spam" },
   unmatched: { true: "Nein", false: "Ja" },
   unseen: { true: "Ungelesen", false: "Gelesen" },
   sla: { due: "Antwort fällig", breached: "Überfällig", missed: "Zu spät beantwortet", met: "Rechtzeitig beantwortet" },
@@ -199,6 +201,7 @@ export const contacts: Texts["contacts"] = {
   merge: "Zusammenführen",
   merging:
     "„{from}“ wird mit „{into}“ zusammengeführt. Adressen, Tags, Felder, Follower und Konversationen werden übernommen. Das lässt sich nicht rückgängig machen.",
+  mergeDrops: "{field}: „{kept}“ bleibt erhalten, „{value}“ wird gelöscht.",
   mergeNow: "Kontakte zusammenführen",
   wasMerged: "Die Kontakte wurden zusammengeführt.",
 

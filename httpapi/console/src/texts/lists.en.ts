@@ -37,6 +37,7 @@ export const lists = {
     unread: "New messages",
     unseen: "Read or unread",
     unmatched: "Matching agent at work",
+    junk: "Junk",
     waiting: "Customer waiting",
     opened_after: "Newer than",
     replied: "Reply",
@@ -61,6 +62,7 @@ export const lists = {
   directions: { inbound: "Inbound", outbound: "Outbound" } satisfies Record<Conversation["direction"], string>,
   kinds: { conversation: "Conversation", lead: "Lead" } satisfies Record<Conversation["kind"], string>,
   unread: { true: "Yes", false: "No" },
+  junk: { true: "Only junk", false: "No junk" },
   unmatched: { true: "No", false: "Yes" },
   unseen: { true: "Unread", false: "Read" },
   sla: { due: "Reply due", breached: "Overdue", missed: "Answered late", met: "Answered in time" },
@@ -199,6 +201,7 @@ export const contacts = {
   merge: "Merge",
   merging:
     "This merges “{from}” into “{into}”, which receives its addresses, tags, fields, followers and conversations. You cannot undo this.",
+  mergeDrops: "{field}: “{kept}” is kept, and “{value}” is deleted.",
   mergeNow: "Merge contacts",
   wasMerged: "Contacts merged.",
 

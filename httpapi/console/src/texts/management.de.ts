@@ -60,6 +60,7 @@ export const newLead: Texts["newLead"] = {
   submit: "Lead erstellen",
   assigned: "{name} ist {agent} zugewiesen.",
   owned: "{name} wird bereits von {agent} betreut. Deshalb wurde kein neuer Lead erstellt.",
+  noteToOwner: "{name} wird bereits von {agent} betreut. Ihre Notiz wurde dorthin weitergeleitet.",
   waiting: "{name} wartet in {team} auf einen Agenten.",
 };
 

@@ -56,6 +56,7 @@ export const newLead = {
   submit: "Create lead",
   assigned: "{name} is assigned to {agent}.",
   owned: "{name} already belongs to {agent}, so no new lead was created.",
+  noteToOwner: "{name} already belongs to {agent}, who has received your note.",
   waiting: "{name} is waiting for an agent in {team}.",
 };
 

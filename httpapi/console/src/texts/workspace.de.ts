@@ -26,6 +26,8 @@ export const workspace: typeof english = {
   showing: "{customer} wird angezeigt",
   keepChange: "Änderung behalten",
   unknownContact: "Unbekannter Kontakt",
+  transferNote: "Notiz zur Übergabe (optional)",
+  tooLateToUndo: "Sie können diese Weiterleitung nicht mehr rückgängig machen. Wenden Sie sich an den Empfänger oder die Teamleitung.",
   undoAll: (n) => `Alle ${n} rückgängig machen`,
   reopenedSome: (n, all) => `${n} von ${all} Konversationen wieder geöffnet.`,
   warnings: "Warnungen",

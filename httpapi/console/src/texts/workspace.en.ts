@@ -21,6 +21,8 @@ export const workspace = {
   showing: "Showing {customer}",
   keepChange: "Keep change",
   unknownContact: "Unknown contact",
+  transferNote: "Note for the receiver (optional)",
+  tooLateToUndo: "You can no longer undo this transfer. Ask the receiver or a supervisor.",
   undoAll: (n: number) => `Undo all ${n}`,
   reopenedSome: (n: number, all: number) => `${n} of ${all} conversations reopened.`,
   warnings: "Warnings",

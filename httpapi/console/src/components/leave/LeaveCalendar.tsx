@@ -3,6 +3,7 @@ import { Refusal } from "../../../client/rondo";
 import { formatError, getFieldErrors } from "../../data/errors";
 import { userTimeZone } from "../../data/overview";
 import { usePolled } from "../../data/poll";
+import { storedDraft } from "../../data/textDraft";
 import { AllowHosts } from "../../screens/connect/HostPermission";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
@@ -54,11 +55,17 @@ function CalendarStatus({ calendar: { host, failed_at, unread, reason, detail } 
   return <p>{interpolate(unread ? texts.unread : texts.connected, { host })}</p>;
 }
 
-/** Saving requires a preview of the same changes. The URL is a secret, so unlike other forms, this one stores no draft. */
+type CalendarDraft = Partial<Record<"url" | "user" | "password" | "zone", string>> & { edited?: Corrections };
+
+/** The URL is a secret, so like the credentials, it stays in memory. */
+const withoutAddress = ({ url: _url, user: _user, password: _password, ...rest }: CalendarDraft): CalendarDraft => rest;
+
+/** Saving requires a preview of the same changes. */
 function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; calendar: Calendar; onSaved: () => void }) {
   const texts = leaveTexts;
-  const [form, setForm] = useState({ url: "", user: "", password: "", zone: calendar.zone ?? userTimeZone });
-  const [edited, setEdited] = useState<Corrections>();
+  const [draft, storeDraft] = storedDraft(`calendar ${owner.kind} ${owner.id}`, withoutAddress);
+  const { edited, ...form } = { url: "", user: "", password: "", zone: calendar.zone ?? userTimeZone, ...draft.value };
+  const update = (part: CalendarDraft) => storeDraft({ ...draft.value, ...part });
   const [shown, setShown] = useState<{ preview: Preview; of: string }>();
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
@@ -81,11 +88,12 @@ function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; cale
   const write = (request: () => Promise<void>, message: string) =>
     run(async () => {
       await request();
+      storeDraft(undefined);
       showToast(message);
       onSaved();
     });
   useEffect(() => {
-    if (calendar.host) void preview({});
+    if (calendar.host) void preview(draft.value && !url ? changes : {});
   }, []);
   const submit = (event: Event) => {
     event.preventDefault();
@@ -96,7 +104,7 @@ function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; cale
   const input = (field: "url" | "user" | "password") => ({
     value: form[field],
     autocomplete: field === "password" ? "new-password" : "off",
-    onInput: (event: { currentTarget: { value: string } }) => setForm({ ...form, [field]: event.currentTarget.value }),
+    onInput: (event: { currentTarget: { value: string } }) => update({ [field]: event.currentTarget.value }),
   });
   const phrases = (list: "include" | "exclude") => (
     <SettingRow name={texts[list]} error={findListError(fieldErrors, `/corrections/${list}`)}>
@@ -105,7 +113,7 @@ function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; cale
         name={texts[list]}
         example={texts[`${list}Example`]}
         values={corrections[list]}
-        onChange={(values) => setEdited({ ...corrections, [list]: values })}
+        onChange={(values) => update({ edited: { ...corrections, [list]: values } })}
       />
     </SettingRow>
   );
@@ -134,7 +142,7 @@ function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; cale
         </SettingRow>
       </details>
       <SettingRow name={t.timeOff.zone} error={fieldErrors["/zone"]}>
-        <Select value={form.zone} options={listTimeZones(form.zone)} onSelect={(zone) => setForm({ ...form, zone })} />
+        <Select value={form.zone} options={listTimeZones(form.zone)} onSelect={(zone) => update({ zone })} />
       </SettingRow>
       {canCorrect && phrases("include")}
       {canCorrect && phrases("exclude")}
@@ -145,6 +153,11 @@ function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; cale
         {canSave && (
           <button type="button" class="button main" onClick={() => write(() => saveCalendar(owner, changes), texts.saved)}>
             {t.setup.save}
+          </button>
+        )}
+        {draft.value && (
+          <button type="button" class="button plain" onClick={() => storeDraft(undefined)}>
+            {t.setup.discard}
           </button>
         )}
         <span class="soft grow" role="status">
@@ -170,7 +183,7 @@ function CalendarForm({ owner, calendar, onSaved }: { owner: CalendarOwner; cale
         <CalendarPreview
           preview={shown.preview}
           spellings={corrections.spellings}
-          onSpellings={canCorrect ? (spellings) => setEdited({ ...corrections, spellings }) : undefined}
+          onSpellings={canCorrect ? (spellings) => update({ edited: { ...corrections, spellings } }) : undefined}
         />
       )}
     </form>

@@ -13,7 +13,7 @@ const businessApps: Partial<Record<Connector["kind"], string>> = { whatsapp: "Wh
 
 /** Finds out whether agents can read a customer's whole message. `isReadable` is undefined while that is unknown. */
 export function useReading({ id, inbox }: Connector) {
-  const [usesApp, setUsesApp] = storedDraft<true>(`reads in app ${id}`);
+  const [usesApp, setUsesApp] = storedDraft<true>(`progress reads in app ${id}`);
   const { value: test, error } = useLive(
     `reading ${id}`,
     async (query) => {

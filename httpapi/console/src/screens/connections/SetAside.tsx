@@ -3,7 +3,7 @@ import type { Calls, Connector } from "../../../client/rondo";
 import { SearchField } from "../../components/SearchField";
 import { Timestamp } from "../../components/time";
 import { useFirstRows } from "../../components/useFirstRows";
-import { runAction } from "../../data/actions";
+import { isSecondClick, runAction } from "../../data/actions";
 import { api, hasPermission } from "../../data/api";
 import { usePolled } from "../../data/poll";
 import { canSupervise } from "../../data/roles";
@@ -83,7 +83,7 @@ function SetAsideItems({ list: { connector, items }, reload }: ListProps) {
             </span>
             <span class="soft">{texts.reasons[item.reason] ?? item.reason}</span>
             {allowed && (
-              <button type="button" class="button" onClick={() => recover(item)}>
+              <button type="button" class="button" onClick={(event) => isSecondClick(event) || recover(item)}>
                 {item.reason === "generated_mail" || item.reason === "bot"
                   ? texts.recoverAndAccept
                   : item.lead

@@ -1,13 +1,14 @@
 import { type Contact, newKey } from "../../../client/rondo";
 import { FormDialog } from "../../components/FormDialog";
 import { compareNames } from "../../components/ParticipantPicker";
-import { api } from "../../data/api";
+import { api, isUpgradedTo } from "../../data/api";
 import { agentName, teamName, teams } from "../../data/directory";
 import { storedDraft } from "../../data/textDraft";
 import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
+import { toNoteBody } from "../timeline/Notes";
 
 const emptyForm = { name: "", address: "", team: "", note: "" };
 
@@ -25,13 +26,14 @@ export function NewLeadDialog({ onClose }: { onClose: () => void }) {
   };
   const submit = async () => {
     const contact = await findOrCreateContact(name.trim(), address.trim());
-    const lead = await findOrCreateLead(contact, team);
-    const names = { name: contact.name, agent: agentName(lead?.assignee ?? contact.owner), team: teamName(lead?.team ?? team) };
-    showToast(interpolate(contact.owner ? texts.owned : names.agent ? texts.assigned : texts.waiting, names));
-    const text = note.trim();
-    if (lead && text)
-      await writeRequest("POST /v1/conversations/{id}/notes", { path: { id: lead.id }, body: { id: newKey(), text } }).send();
-    if (lead || !text) storeDraft(undefined); // a note that has no conversation to go to is kept
+    const hasNote = note.trim() !== "";
+    const lead = await findOrCreateLead(contact, team, hasNote);
+    const names = { name: contact.name, agent: agentName(lead ? lead.assignee : contact.owner), team: teamName(lead?.team ?? team) };
+    if (lead && hasNote) await writeRequest("POST /v1/conversations/{id}/notes", { path: { id: lead.id }, body: toNoteBody(note) }).send();
+    storeDraft(undefined);
+    const isWithOwner = contact.owner && (!lead || lead.assignee === contact.owner);
+    const forOwner = hasNote ? texts.noteToOwner : texts.owned;
+    showToast(interpolate(isWithOwner ? forOwner : names.agent ? texts.assigned : texts.waiting, names));
     location.replace(lead ? routeUrl("story", lead.id) : routeUrl("contacts", contact.id));
   };
   return (
@@ -57,7 +59,7 @@ export function NewLeadDialog({ onClose }: { onClose: () => void }) {
       </label>
       <label>
         {texts.note}
-        <textarea rows={3} value={note} onInput={update("note")} />
+        <textarea rows={3} maxLength={2000} value={note} onInput={update("note")} />
       </label>
       <p class="small soft">{texts.about}</p>
     </FormDialog>
@@ -69,10 +71,15 @@ async function findOrCreateContact(name: string, address: string) {
   return existing ?? writeRequest("PUT /v1/contacts/{id}", { path: { id: newKey() }, body: { name, addresses: [address] } }).send();
 }
 
-/** A lead finds an owner, so a contact who has one gets no new lead and costs no turn. Their open lead or conversation is used instead. */
-async function findOrCreateLead({ id, owner }: Contact, team: string) {
-  if (!owner)
-    return (await writeRequest("POST /v1/contacts/{id}/assign", { path: { id }, body: { team, keep_open: true } }).send()).conversation;
-  const { items } = (await api.call("GET /v1/conversations", { query: { contact: id, status: ["open", "snoozed"] } })).data;
-  return items.find((item) => item.kind === "lead") ?? items[0];
+/**
+ * A contact who has an owner costs no turn. Their open lead or conversation is used. Without one, the owner gets a new lead
+ * only if there is a note to read. An unfinished upgrade rejects that, and the dialog keeps the note.
+ */
+async function findOrCreateLead({ id, owner }: Contact, team: string, hasNote: boolean) {
+  if (owner) {
+    const { items } = (await api.call("GET /v1/conversations", { query: { contact: id, status: ["open", "snoozed"] } })).data;
+    if (items.length || !hasNote) return items.find((item) => item.kind === "lead") ?? items[0];
+  }
+  const body = { team, keep_open: true, ...(owner && isUpgradedTo(17) && { to_owner: true }) };
+  return (await writeRequest("POST /v1/contacts/{id}/assign", { path: { id }, body }).send()).conversation;
 }

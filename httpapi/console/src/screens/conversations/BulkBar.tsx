@@ -53,6 +53,7 @@ const actions = {
     title: t.junk.undo,
     request: ({ id }) => describeRequest("DELETE /v1/conversations/{id}/junk", { path: { id } }),
     clears: true,
+    restores: true,
   }),
 };
 

@@ -54,7 +54,7 @@ function useBulkAction({ action, selection, filter }: Props) {
     update({ phase: "finished" });
   };
   useEffect(() => () => stop.abort(), []);
-  const changed = progress.results.filter(({ outcome }) => outcome === "changed").map(({ row }) => row);
+  const changed = progress.results.filter(({ outcome }) => outcome === "changed").map(({ row, after }) => after ?? row);
   const reverse = !progress.isUndo && !stop.signal.aborted && changed.length > 0 && action.undo;
   const undo = reverse && (() => run(reverse, changed));
   return { ...progress, start: () => run(action), undo, stop: () => stop.abort() };

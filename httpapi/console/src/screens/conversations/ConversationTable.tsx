@@ -146,6 +146,7 @@ function ConversationCells({ row, openId, filter, selected, toggle }: CellProps)
             <bdi>{customer}</bdi>
           </a>
           {row.summary && !openId && <bdi class="cut small dim beside-name">{origin}</bdi>}
+          {row.junk && (openId || isPhone.value) && <span class="small late">{t.leads.junk}</span>}
           {row.tags.map((tag) => (
             <span key={tag} class="tag">
               {tag}

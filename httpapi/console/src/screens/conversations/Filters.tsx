@@ -55,13 +55,14 @@ const facets: Record<Exclude<FilterName, "contact">, FacetConfig> = {
   replied: { options: () => Object.entries(t.lists.replied), single: true },
   returned_after: age,
   unmatched: { options: () => Object.entries(t.lists.unmatched), single: true },
+  junk: { options: () => Object.entries(t.lists.junk), single: true },
 };
 
 /** Filters that come from links and saved views. They are shown only while they are set, unless the selected tab implies them. */
 const hiddenFilters: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "returned_after", "unmatched"];
 
 /** Filters that are shown while they are set, or after a click on More filters, so that the others fit in one row. */
-const secondaryFilters: FilterName[] = ["follower", "direction", "tag", "older_than", "sla", "waiting", "unseen", "replied"];
+const secondaryFilters: FilterName[] = ["follower", "direction", "tag", "older_than", "sla", "waiting", "unseen", "replied", "junk"];
 
 interface Props {
   filter: ConversationFilter;
@@ -79,7 +80,10 @@ export function Filters({ filter, onChange, children }: Props) {
       : filter[name] || expanded || !secondaryFilters.includes(name);
   const shown = { ...filter, status: filter.status === "all" ? undefined : filter.status, priority: toNamedLevels(filter.priority) };
   const setter = (name: FilterName) => (value: string | undefined) =>
-    onChange({ [name]: name === "priority" ? toAllLevels(value) : (value ?? (name === "status" ? "all" : undefined)) });
+    onChange({
+      ...(name === "junk" && value === "true" && { status: "closed" }), // all junk is closed
+      [name]: name === "priority" ? toAllLevels(value) : (value ?? (name === "status" ? "all" : undefined)),
+    });
   return (
     <fieldset class="list-filters" aria-label={t.lists.filters}>
       {children}

@@ -19,6 +19,8 @@ export interface BulkAction {
   keyPrefix?: "bulk-";
   /** Whether the action clears conversations, however they have changed. Unassigned ones go first, or they would take the freed slots. */
   clears?: boolean;
+  /** Whether it brings conversations back. Then assigned ones go first, so that they take their slots again. */
+  restores?: boolean;
   /** The action that reverts this one. */
   undo?: BulkAction;
 }
@@ -27,7 +29,9 @@ export const outcomes = ["failed", "unknown", "skipped", "unchanged", "changed"]
 
 export interface BulkResult {
   id: string;
+  /** The conversation before and after the action. */
   row: Conversation;
+  after?: Conversation | undefined;
   outcome: (typeof outcomes)[number];
   detail: string;
 }
@@ -68,7 +72,8 @@ export async function runBulkAction(
   stop: AbortSignal,
   report: (results: BulkResult[]) => void,
 ): Promise<void> {
-  const rows = action.clears ? selected.toSorted((a, b) => Number(!!a.assignee) - Number(!!b.assignee)) : selected;
+  const direction = action.restores ? -1 : 1;
+  const rows = action.clears ? selected.toSorted((a, b) => direction * (Number(!!a.assignee) - Number(!!b.assignee))) : selected;
   const giveUp = new AbortController();
   stop.addEventListener("abort", () => setTimeout(() => giveUp.abort(), stopTimeoutMs));
   let from = 0;
@@ -81,8 +86,9 @@ export async function runBulkAction(
     try {
       for await (const written of api.batch(writes, { key: (action.keyPrefix ?? "") + newKey(), signal: giveUp.signal })) {
         const result = results[written.line - 1];
-        if (result) Object.assign(result, classifyOutcome(result.row, written));
-        changed.push((written.body as { conversation?: Conversation } | undefined)?.conversation);
+        const after = (written.body as { conversation?: Conversation } | undefined)?.conversation;
+        if (result) Object.assign(result, { after }, classifyOutcome(result.row, written));
+        changed.push(after);
       }
     } catch (error) {
       going = false;
@@ -113,6 +119,7 @@ function toBatchWrite({ name, address, body }: RequestDescription, revision: num
 
 function classifyOutcome(before: Conversation, { refusal, body }: Written): Pick<BulkResult, "outcome" | "detail"> {
   if (refusal?.code === "already_closed") return { outcome: "unchanged", detail: t.lists.where.closed };
+  if (refusal?.code === "nothing_to_undo") return { outcome: "unchanged", detail: "" };
   if (refusal?.code === "already_waiting") return { outcome: "unchanged", detail: t.lists.where.queued };
   if (refusal) return { outcome: "failed", detail: t.lists.bulk.errors[refusal.code] ?? describeRejection(refusal.problem) };
   const { conversation: after = null, warnings = [] } = (body ?? {}) as Partial<Calls["PUT /v1/conversations/{id}/assignee"]["answer"]>;

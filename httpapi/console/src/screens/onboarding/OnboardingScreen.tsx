@@ -30,6 +30,8 @@ function restoreDraft(draft: OnboardingDraft | undefined): OnboardingDraft {
   return { kind: "sms", strategy: "round_robin", ...draft, people: [...existing, ...unsaved] };
 }
 
+const useNamesDraft = () => useTextDraft("onboarding name");
+
 /** The first-run screen: add agents, send a test message, and invite the agents. */
 export function OnboardingScreen() {
   const [trial] = useState(findTrial);
@@ -37,6 +39,8 @@ export function OnboardingScreen() {
   const [draft, storeDraft] = storedDraft<OnboardingDraft>("onboarding");
   const [form, setForm] = useState(() => trial?.form ?? restoreDraft(draft.peek()));
   const { people, kind, strategy } = form;
+  const [typedNames, setTypedNames] = useNamesDraft();
+  const everyone = addPeople(people, parsePeople(typedNames));
   const isForm = kind === "form";
   const kinds: Record<string, string> = { ...(isUpgradedTo(12) && { form: channelName("form") }), ...t.inboxes.kinds };
   const [message, setMessage] = useState(trial?.result);
@@ -59,16 +63,18 @@ export function OnboardingScreen() {
     setBusy(false);
   };
   const write = () =>
-    people.length > 0 &&
+    everyone.length > 0 &&
     attempt(async () => {
+      change({ people: everyone });
+      setTypedNames("");
       await phoneCountry.store();
-      await first.create({ people, team: t.onboarding.team, inbox: channelName(kind), kind, strategy });
+      await first.create({ people: everyone, team: t.onboarding.team, inbox: channelName(kind), kind, strategy });
       storeDraft(undefined);
       const count = (message?.count ?? 0) + 1;
       const customer = interpolate(t.onboarding.customer, { n: String(count) });
       const agent = await (isForm ? first.submitTestLead(customer) : first.sendTestMessage(customer));
       setMessage({ agent, count });
-      storeTrial({ progress: first.progress, form, result: { agent, count } });
+      storeTrial({ progress: first.progress, form: { ...form, people: everyone }, result: { agent, count } });
     });
   const tidy = () =>
     attempt(async () => {
@@ -102,7 +108,7 @@ export function OnboardingScreen() {
           </p>
         )}
         {phoneCountry.field}
-        <button type="button" class="button main" aria-disabled={busy || !people.length} onClick={write}>
+        <button type="button" class="button main" aria-disabled={busy || !everyone.length} onClick={write}>
           {isForm ? t.onboarding.sendLead : message ? t.onboarding.another : t.onboarding.sendTest}
         </button>
         <p role="status" class="got">
@@ -194,7 +200,7 @@ interface AgentNamesFieldProps {
 }
 
 function AgentNamesField({ people, fixed, onChange }: AgentNamesFieldProps) {
-  const [text, setText] = useTextDraft("onboarding name");
+  const [text, setText] = useNamesDraft();
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => {
     const frame = requestAnimationFrame(() => input.current?.focus()); // after Frame has focused the screen

@@ -21,7 +21,7 @@ interface Trial {
   result: TestResult;
 }
 
-const storedTrial = () => storedDraft<Trial>("onboarding trial");
+const storedTrial = () => storedDraft<Trial>("progress of onboarding");
 
 /** Returns this tab's trial, unless its team has been deleted. */
 export function findTrial(): Trial | undefined {

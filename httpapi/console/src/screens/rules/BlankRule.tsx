@@ -50,6 +50,7 @@ export function BlankRule({ byAnswer }: { byAnswer: boolean }) {
             missingInput={form.name.trim() ? missingQuestion : t.setup.name}
             validation={validation}
             onSaved={() => storeDraft(undefined)}
+            onDiscard={draft.value && (() => storeDraft(undefined))}
           />
         </div>
         <aside class="side">

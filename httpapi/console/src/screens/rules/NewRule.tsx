@@ -1,8 +1,8 @@
-import { useState } from "preact/hooks";
 import type { Parameter, Template } from "../../../client/rondo";
 import { EditableTitle } from "../../components/EditableTitle";
 import { SettingRow } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
+import { storedDraft } from "../../data/textDraft";
 import { t } from "../../texts";
 import { type Body, templateToRuleBody } from "./body";
 import { FindingText, useRuleValidation } from "./findings";
@@ -16,15 +16,23 @@ import { RuleSentence } from "./RuleSentence";
 import { templateDescription, templateTitle } from "./Templates";
 import { useFilledTemplate } from "./useFilledTemplate";
 
+interface TemplateForm {
+  name: string;
+  values: ParameterValues;
+  event?: Body["on"]["on"];
+  /** The rule, once it has been customized. */
+  own?: Body;
+}
+
 /**
  * Creates a rule from a template. It shows the template's parameters and a summary of the rule. "Customize"
  * switches to the full editor.
  */
 export function NewRule({ template }: { template: Template }) {
-  const [name, setName] = useState(templateTitle(template));
-  const [values, setValues] = useState(() => initialValues(template));
-  const [event, setEvent] = useState<Body["on"]["on"]>();
-  const [own, setOwn] = useState<Body>();
+  const [draft, storeDraft] = storedDraft<TemplateForm>(`new rule from ${template.name}`);
+  const form = draft.value ?? { name: templateTitle(template), values: initialValues(template) };
+  const { name, values, event, own } = form;
+  const update = (part: Partial<TemplateForm>) => storeDraft({ ...form, ...part });
   const { filled, fieldErrors, fresh } = useFilledTemplate(template, values);
   const created = filled && templateToRuleBody(filled);
   const body = own ?? (created && event ? { ...created, on: withEvent(created.on, event) } : created);
@@ -36,13 +44,13 @@ export function NewRule({ template }: { template: Template }) {
   return (
     <CriteriaContext.Provider value={criteria}>
       <header class="head">
-        <EditableTitle backLink={["rules", t.rules.title]} name={name} onChange={setName} />
+        <EditableTitle backLink={["rules", t.rules.title]} name={name} onChange={(name) => update({ name })} />
         {!own && <p class="soft">{templateDescription(template)}</p>}
       </header>
       <div class="form">
         <div>
           {own ? (
-            <RuleFields body={own} onChange={(change) => setOwn({ ...own, ...change })} validation={validation} />
+            <RuleFields body={own} onChange={(change) => update({ own: { ...own, ...change } })} validation={validation} />
           ) : (
             <>
               {template.parameters.map((parameter) => (
@@ -57,18 +65,18 @@ export function NewRule({ template }: { template: Template }) {
                     template={template}
                     parameter={parameter}
                     values={values}
-                    onChange={(value) => setValues({ ...values, [parameter.name]: value })}
+                    onChange={(value) => update({ values: { ...values, [parameter.name]: value } })}
                   />
                 </SettingRow>
               ))}
               <QualificationCriteria />
-              {body && <RuleSentence body={body} setEvent={setEvent} />}
+              {body && <RuleSentence body={body} setEvent={(event) => update({ event })} />}
               {body?.on.on === "reply_to_outbound" && <p class="small dim">{t.forms.rules.notAutomatic}</p>}
               {validation?.findings.map((finding) => (
                 <FindingText key={finding.pointer + finding.detail} finding={finding} />
               ))}
               {body && !missingParameter && (
-                <button type="button" class="button plain" onClick={() => setOwn(body)}>
+                <button type="button" class="button plain" onClick={() => update({ own: body })}>
                   <Icon name="plus" />
                   {t.rules.customize}
                 </button>
@@ -80,6 +88,8 @@ export function NewRule({ template }: { template: Template }) {
             body={own || fresh ? body : undefined}
             missingInput={missingParameter && parameterName(missingParameter, template)}
             validation={validation}
+            onSaved={() => storeDraft(undefined)}
+            onDiscard={draft.value && (() => storeDraft(undefined))}
           />
         </div>
         <aside class="side">{body ? <RuleDryRun id="-" name={name} body={body} /> : <p class="soft">{t.rules.fillIn}</p>}</aside>

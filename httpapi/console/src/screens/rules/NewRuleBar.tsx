@@ -20,11 +20,13 @@ interface Props {
   /** The required field that is still empty, if any. */
   missingInput: string | undefined;
   validation: RuleValidation | undefined;
-  onSaved?: () => void;
+  onSaved: () => void;
+  /** undefined while nothing has been entered. */
+  onDiscard: (() => void) | undefined;
 }
 
 /** Saves a new rule as a draft or publishes it. */
-export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Props) {
+export function NewRuleBar({ name, body, missingInput, validation, onSaved, onDiscard }: Props) {
   const criteria = useContext(CriteriaContext);
   const [busy, setBusy] = useState(false);
   const [waiting, setWaiting] = useState<{ publish: boolean }>();
@@ -43,7 +45,7 @@ export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Pr
     try {
       if (!(await saveCriteria(criteria))) return;
       await saveNewRule(name, body, publish);
-      onSaved?.();
+      onSaved();
     } catch (error) {
       setError(formatError(error));
     } finally {
@@ -61,6 +63,11 @@ export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Pr
         <PublishErrors errors={errors.map(describeFinding)} />
         <p role="alert">{isStillMissing ? interpolate(t.rules.required, { what: missingInput }) : error}</p>
       </div>
+      {onDiscard && (
+        <a class="button plain" href={routeUrl("rules")} onClick={onDiscard}>
+          {t.setup.discard}
+        </a>
+      )}
       {body && !missingInput && errors.length === 0 && (
         <SimulateButton changes={() => publishRuleChanges(`draft-${Date.now()}`, { name, ...body })} />
       )}

@@ -10,6 +10,7 @@ import { customerName } from "../../data/customers";
 import { agentName, inboxes } from "../../data/directory";
 import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
+import { addDraftedNote } from "./Notes";
 
 /** Whether the user may move a conversation. An inbox can reserve other agents' conversations for supervisors. */
 export const canReassign = ({ inbox, team, assignee }: Conversation) =>
@@ -19,8 +20,9 @@ export const canReassign = ({ inbox, team, assignee }: Conversation) =>
     canUndoDecision(team) ||
     inboxes.value.get(inbox ?? "")?.assignment.reassign !== "supervisors");
 
-/** Assigns a conversation manually, which uses no turn. */
-export const assignManually = (row: Conversation, agent: string) =>
+/** Assigns a conversation manually, which uses no turn. A note that was typed goes with it. */
+export const assignManually = async (row: Conversation, agent: string) =>
+  (await addDraftedNote(row.id)) &&
   runAction(
     "PUT /v1/conversations/{id}/assignee",
     { path: { id: row.id }, body: { agent } },

@@ -1,15 +1,15 @@
-import { useContext, useRef } from "preact/hooks";
+import { useContext } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
 import { ConfirmButton } from "../../components/ContactActions";
 import { Icon } from "../../components/Icon";
-import { runAction } from "../../data/actions";
+import { isSecondClick, runAction } from "../../data/actions";
 import { currentAgentId, hasPermission, isUpgradedTo } from "../../data/api";
 import { customerName } from "../../data/customers";
 import { agents, inboxes } from "../../data/directory";
 import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { canReassign } from "./Assignee";
-import { isSecondClick, OnHandledContext, reopen, undoByReopening } from "./handled";
+import { OnHandledContext, reopen, undoByReopening } from "./handled";
 import { canMarkJunk, JunkButton } from "./Junk";
 import { isStandaloneLead, QualifyButton } from "./Lead";
 import { SnoozeMenu } from "./SnoozeMenu";
@@ -100,12 +100,8 @@ function CloseButton({ row }: { row: Conversation }) {
   const path = { id: row.id };
   const undo = undoByReopening(row, onHandled);
   const successMessage = interpolate(t.actions.closed, { customer: customerName(row.id) });
-  const busy = useRef(false);
   const close = async () => {
-    if (busy.current) return; // a second request would fail, and its error would replace the toast with Undo
-    busy.current = true;
     const done = await runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(canReopen(row) && undo) });
-    busy.current = false;
     if (done) onHandled(row, "close");
   };
   const open = row.status !== "closed";

@@ -3,13 +3,13 @@ import { type Conversation, newKey } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
 import { Interpolate } from "../../components/Interpolate";
 import { Timestamp } from "../../components/time";
-import { runAction } from "../../data/actions";
+import { isSecondClick, runAction } from "../../data/actions";
 import { hasPermission, isUpgradedTo } from "../../data/api";
 import { customerName } from "../../data/customers";
 import { inboxName } from "../../data/directory";
 import { leaveField } from "../../shell/shortcuts";
 import { interpolate, t } from "../../texts";
-import { isSecondClick, OnHandledContext } from "./handled";
+import { OnHandledContext } from "./handled";
 import { isStandaloneLead } from "./Lead";
 
 const isWebLink = (url: string) => /^https?:\/\//i.test(url);

@@ -7,14 +7,16 @@ import { MenuSearch } from "../../components/MenuSearch";
 import { MiniRing } from "../../components/MiniRing";
 import { compareNames } from "../../components/ParticipantPicker";
 import { runAction } from "../../data/actions";
-import { currentAgentId, currentUser } from "../../data/api";
+import { currentAgentId, currentUser, hasPermission, isUpgradedTo } from "../../data/api";
 import { describeAssignment, toastForChange } from "../../data/conversationChange";
 import { rings, teamName, teams } from "../../data/directory";
 import { matchesSearch } from "../../data/search";
 import { canUndoDecision, undoDecision } from "../../data/undo";
+import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 import { assignManually } from "./Assignee";
 import { OnHandledContext } from "./handled";
+import { addDraftedNote, useNoteDraft } from "./Notes";
 
 type Transfer = "PUT /v1/conversations/{id}/team" | "POST /v1/conversations/{id}/requeue";
 
@@ -34,15 +36,19 @@ export function buildTransferRequest(
   return ["PUT /v1/conversations/{id}/team", { path, body: { team, ...expected, ...(reassign && { reassign }) } }];
 }
 
-function transferToTeam(row: Conversation, team: string): Promise<boolean> {
+async function transferToTeam(row: Conversation, team: string): Promise<boolean> {
+  if (!(await addDraftedNote(row.id))) return false;
   const successMessage = team === row.team ? t.lists.requeued : interpolate(t.actions.transferred, { team: teamName(team) });
+  const supervises = canUndoDecision(team);
   return runAction(...buildTransferRequest(row, team), {
     successMessage: (response) =>
       toastForChange(
         row,
         response.conversation ? `${successMessage} ${describeAssignment(response.conversation)}` : successMessage,
       )(response),
-    ...(canUndoDecision(team) && { undo: ({ decision }) => decision && undoDecision(decision) }),
+    ...((supervises || isUpgradedTo(17)) && {
+      undo: ({ decision }) => decision && undoDecision(decision, supervises ? undefined : () => showToast(t.workspace.tooLateToUndo)),
+    }),
   });
 }
 
@@ -68,6 +74,7 @@ export function TransferMenu({ row }: { row: Conversation }) {
 function TransferTargets({ row, onClose }: { row: Conversation; onClose: () => void }) {
   const onHandled = useContext(OnHandledContext);
   const [text, setText] = useState("");
+  const [note, setNote] = useNoteDraft(row.id);
   const advance = (done: boolean) => done && onHandled(row, "transfer");
   const toTeam = (team: string) => {
     onClose();
@@ -82,6 +89,17 @@ function TransferTargets({ row, onClose }: { row: Conversation; onClose: () => v
   return (
     <div class="transfer-targets">
       <MenuSearch name={t.workspace.findTarget} text={text} onInput={setText} onEnter={takeFirst} />
+      {hasPermission("conversations.note") && (
+        <textarea
+          dir="auto"
+          rows={2}
+          maxLength={2000}
+          aria-label={t.workspace.transferNote}
+          placeholder={t.workspace.transferNote}
+          value={note}
+          onInput={(event) => setNote(event.currentTarget.value)}
+        />
+      )}
       {found.length > 0 && (
         <>
           <p class="small dim">{t.actions.toTeam}</p>

@@ -47,6 +47,3 @@ export const undoByReopening = (row: Conversation, onHandled: OnHandled) => ({
     if (earlier.length) addToastAction({ name: t.workspace.undoAll(series.length), run: () => void reopenSeries(rows, onHandled) });
   },
 });
-
-/** The second click of a double click would act on the next conversation, which is already shown. */
-export const isSecondClick = (event: MouseEvent) => event.detail > 1 && (event as PointerEvent).pointerType === "mouse";

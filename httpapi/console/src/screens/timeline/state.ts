@@ -9,7 +9,8 @@ export const lastActivity = (row: Conversation) =>
   );
 
 /** Returns a conversation's status or, if it is open and unassigned, what it is waiting for. */
-export function describeState({ status, snoozed_until, assignment: { state } }: Conversation): string {
+export function describeState({ status, junk, snoozed_until, assignment: { state } }: Conversation): string {
+  if (junk) return t.leads.junk;
   if (status === "snoozed" && snoozed_until) return interpolate(t.lists.snoozedUntil, { time: formatClockTime(snoozed_until) });
   return (status === "open" && state && state !== "assigned" ? t.lists.states[state] : t.status[status]) ?? status;
 }

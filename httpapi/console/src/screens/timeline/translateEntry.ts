@@ -1,5 +1,6 @@
 import type { Decision, StoryMoment } from "../../../client/rondo";
 import { describeCause, describeRequirement, describeSkipped } from "../../components/decision";
+import { describeJunkMark } from "../../data/conversationChange";
 import { teamName } from "../../data/directory";
 import { interpolate, t } from "../../texts";
 import type { Labels } from "../../texts/labels";
@@ -69,5 +70,6 @@ export function translateEntry(entry: StoryMoment): string | undefined {
   const values = toValues(entry.facts, texts);
   const template = occasion ? (texts.occasions[`${occasion}:${variant}`] ?? texts.occasions[occasion]) : "";
   const sentences = [template && fill(template, values), ...(entry.decision ? describeDecision(entry, entry.decision, values, texts) : [])];
+  if (entry.junk) sentences.push(describeJunkMark(entry.junk));
   return sentences.includes(undefined) ? undefined : sentences.filter(Boolean).join(" ");
 }
