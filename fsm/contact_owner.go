@@ -22,8 +22,8 @@ type PutContactOwner struct {
 	// What happens to the contact's open and snoozed conversations if this request
 	// changes the owner. With `all` (the default) they go to the new owner, except those that a
 	// person assigned or unassigned individually; if the owner is removed, they are requeued. With
-	// `none` they stay where they are, although a queued one still goes to the owner once they are free. The value applies to this request only and is neither
-	// stored nor returned. It can also be given as a query parameter.
+	// `none` they stay where they are, although a queued one still goes to the owner once they are free.
+	// The value applies to this request only and is neither stored nor returned. It can also be given as a query parameter.
 	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty"`
 
 	// The name of the custom field that has each agent's id in your CRM. If set, `agent` is that id or an email address.

@@ -14,7 +14,8 @@ func init() {
 }
 
 func oneSlotAgent(id store.AgentID) []Command {
-	return []Command{PutAgent{ID: id, Name: string(id), Limits: &LimitSettings{Open: new(uint32(1))}}, PutPresence{Agent: id, Status: "available"}}
+	agent := PutAgent{ID: id, Name: string(id), Limits: &LimitSettings{Open: new(uint32(1))}}
+	return []Command{agent, PutPresence{Agent: id, Status: "available"}}
 }
 
 func ownedContact(who string, owner store.AgentID) PutContact {
