@@ -61,6 +61,19 @@ func TestConnectorTestWritesOnlyToTheNamedTicket(t *testing.T) {
 	wantTexts(t, doRequest(p, "POST", "/v1/connectors/site/test", `{"ticket":"1"}`).body, `"pointer":"/ticket"`)
 }
 
+func TestConnectorTestWritesToNoTicketOfOthers(t *testing.T) {
+	p := newZammadFixture(t)
+	for range 102 { // the first ticket is then on the second page
+		p.tracker.Create(deskmock.Issue{})
+	}
+	p.tracker.Move(2)
+	p.tracker.Create(deskmock.Issue{})
+	p.wantTest(t, "2", 0, `"writing":"failed"`, "not listed in the connector")
+	p.wantTest(t, "1", 2, `"writing":"passed"`)
+	doRequest(p, "PATCH", "/v1/connectors/desk", `{"settings":{"only_inboxes":"Billing=support"}}`)
+	p.wantTest(t, "1", 0, `"writing":"failed"`, "only_inboxes excludes it")
+}
+
 func TestConnectorTestNeverUnassignsARoutedTicket(t *testing.T) {
 	p := newZammadFixture(t)
 	p.tracker.Create(deskmock.Issue{})

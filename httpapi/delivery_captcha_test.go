@@ -79,7 +79,8 @@ func (p captchaFixture) wantForm(t *testing.T, body string, status int, headers 
 func TestFormRequiresCaptcha(t *testing.T) {
 	p := newCaptchaFixture(t)
 	p.wantForm(t, "email=early@example.com", http.StatusOK)
-	wantTexts(t, p.requireCaptcha("hush"), "captcha_token_missing", "!captcha_not_checked", "!captcha_replaces_secret", `"state":"unproven"`)
+	wantTexts(t, p.requireCaptcha("hush"), "captcha_token_missing", "!captcha_not_checked", "!captcha_replaces_secret", `"state":"unproven"`,
+		"rejected once one token has passed")
 	for i, input := range []string{"cf-turnstile-response", "h-captcha-response", "g-recaptcha-response"} {
 		p.wantForm(t, fmt.Sprintf("email=kim%d@example.com&%s=solved", i, input), http.StatusOK)
 		p.wantForm(t, fmt.Sprintf("email=bot%d@example.com&%s=forged", i, input), http.StatusBadRequest)

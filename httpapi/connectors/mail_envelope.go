@@ -22,13 +22,14 @@ type Envelope struct {
 	Copies  []Person // those in Cc who are the mailbox
 	Mailbox string   // the address that received the email
 
-	MessageID string
+	MessageID, InReplyTo string
 
 	IsCopiedToMailbox  bool // Cc names the mailbox
 	IsInSentFolder     bool
 	IsInInboxFolder    bool // of a polled mailbox, so it was received, even if the sender is in own
 	IsFollowUp         bool // it has In-Reply-To
 	StartsThread       bool // it refers to no other email, and is no forward
+	ResemblesForward   bool // a guess from the subject, which may as well begin with "NDA:"
 	ResemblesAutoReply bool // a guess, which counts only for generated email
 
 	Automation store.SetAsideReason // why no person seems to have written it, or ""
@@ -39,6 +40,7 @@ type Envelope struct {
 type Marks struct {
 	IsAutoSubmitted  bool
 	IsBulk           bool // it has a bulk Precedence or looks like a newsletter, and is not from a list in own
+	IsMassMail       bool // its Precedence is bulk or junk, whereas a list gives a person's post "list"
 	IsAbsenceRule    bool // an Exchange rule of the author responds with it
 	IsCalendarNotice bool
 	IsFromOwnList    bool     // it came through a mailing list in own
@@ -53,6 +55,7 @@ func (h mailHeader) marks(own []string) Marks {
 	return Marks{
 		IsAutoSubmitted:  h.isAutoSubmitted(),
 		IsBulk:           !isFromOwnList && (h.hasBulkPrecedence() || isMailing || h.isNewsletter(own)),
+		IsMassMail:       h.hasBulkPrecedence() && h.keyword("Precedence") != "list",
 		IsAbsenceRule:    h.isAutoSubmitted() && h.isAbsenceRule(),
 		IsCalendarNotice: h.isCalendarNotice(),
 		IsFromOwnList:    isFromOwnList,
@@ -78,6 +81,8 @@ func (c Email) envelopeOf(head mailHeader) *Envelope {
 		Copies:             slices.DeleteFunc(head.people("Cc"), func(p Person) bool { return !isMailbox(p) }),
 		IsFollowUp:         head.first("In-Reply-To") != "",
 		StartsThread:       head.startsThread(),
+		ResemblesForward:   abbreviation.MatchString(prefixOfSubject(displayName(head.first("Subject")))),
+		InReplyTo:          firstMailID(head.first("In-Reply-To")),
 		ResemblesAutoReply: head.resemblesAutoReply(),
 		MessageID:          firstMailID(head.first("Message-Id")),
 		Automation:         head.automation(c.OwnAddresses),

@@ -208,8 +208,17 @@ func (h mailHeader) groupAddress() string {
 	return ""
 }
 
+var (
+	// forwardMark matches the marks that hasForwardPrefix lacks. VS is a forward in Danish and a reply in Finnish.
+	forwardMark = regexp.MustCompile(`(?i)\bfwd\b|\b(fw|vs|doorst|továbbítás):`)
+
+	// abbreviation matches the shape that most languages give the prefix of a forward or a reply.
+	abbreviation = regexp.MustCompile(`^\pL{1,4}$|\P{Latin}`)
+)
+
 func (h mailHeader) startsThread() bool {
-	return h.first("In-Reply-To") == "" && h.first("References") == "" && !hasForwardPrefix(displayName(h.first("Subject")))
+	subject := displayName(h.first("Subject"))
+	return h.first("In-Reply-To") == "" && h.first("References") == "" && !hasForwardPrefix(subject) && !forwardMark.MatchString(subject)
 }
 
 // mailIDs finds message ids, even in fields that contain other text.

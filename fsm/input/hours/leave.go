@@ -176,20 +176,30 @@ func firstName(name string) phrase {
 	return parsePhrase(parts[0])
 }
 
-// readTitle finds the absent people. A remark in parentheses counts only if the rest names nobody.
+// readTitle finds the absent people.
 func (r *LeaveRule) readTitle(e *calendarEvent) readTitle {
 	t, all := readTitle{words: parsePhrase(e.name)}, splitClauses(e.name)
 	everyone := r.findNamedIn(e, all)
 	clauses := withoutSubstitutes(all, everyone)
 	t.status = findStatus(all, clauses)
-	headLength := 1 + slices.IndexFunc(clauses, func(c clause) bool { return strings.Contains(c.end, "(") })
-	t.named = r.findNamedIn(e, clauses[:headLength])
-	if len(t.named) == 0 {
-		t.named = r.findNamedIn(e, clauses)
+	t.named = r.findAbsentIn(e, clauses)
+	if lone := r.findAbsentIn(e, all); len(t.named) == 0 && len(listMembers(lone)) == 1 && coversNobody(all, lone[0]) {
+		clauses, t.named = all, lone
 	}
 	t.rest = withoutNames(joinClauses(clauses), t.named)
 	t.namesMemberAsSubstitute = len(listMembers(everyone)) > len(listMembers(r.findNamedIn(e, clauses)))
 	return t
+}
+
+// findAbsentIn reads a remark in parentheses only if the text before it names nobody. After it, a name needs its own word for leave.
+func (r *LeaveRule) findAbsentIn(e *calendarEvent, clauses []clause) []personName {
+	headLength := 1 + slices.IndexFunc(clauses, func(c clause) bool { return strings.Contains(c.end, "(") })
+	named := r.findNamedIn(e, clauses[:headLength])
+	if len(named) == 0 {
+		return r.findNamedIn(e, clauses)
+	}
+	later := slices.DeleteFunc(slices.Clone(clauses[headLength:]), func(c clause) bool { return c.isRemark || !c.words.hasLeaveWord() })
+	return append(named, r.findNamedIn(e, later)...)
 }
 
 // findNamedIn tries the attendees' addresses, and then the longest full names and the first names.

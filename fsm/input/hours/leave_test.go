@@ -106,8 +106,12 @@ func TestSubstituteIsNotAbsent(t *testing.T) {
 		"Paula Nowak (backup Rob Tan)":     "no_member",
 		"Vacation - Rob Tan covers":        "no_member",
 		"Rob Tan covers Paula Nowak":       "no_member",
-		"Rob Tan (Vertretung)":             "no_member",
-		"[Urlaubsvertretung] Rob Tan":      "no_member",
+		"Paula Vertretung Rob Tan":         "no_member",
+		"Paula (backup: Rob Tan) vacation": "no_member",
+		"Vacation, backup: Rob Tan":        "no_member",
+		"Covered by Rob Tan":               "no_member",
+		"Backup: Rob Tan, Paula OOO":       "no_member",
+		"Backup: Rob Tan, Urlaub: Paula":   "no_member",
 		"Eva Ask - Vacation":               "counted eva",
 		"Ask, Eva":                         "counted eva",
 	}
@@ -143,6 +147,32 @@ func TestSubstituteIsNotAbsent(t *testing.T) {
 		titles[strings.TrimSpace(title)] = "counted mia"
 	}
 	wantTitles(t, rule, titles)
+}
+
+func TestLoneMemberWithARoleIsAbsent(t *testing.T) {
+	titles := map[string]string{"Deputy Mia Falk on leave (requested)": "tentative mia"}
+	for title := range strings.Lines(`Mia Falk (Backup) - Vacation
+		Mia (Backup) - Vacation - Lisbon
+		Customer Contact: Mia Falk vacation
+		First Contact / Mia Falk / Urlaub
+		Deputy Mia Falk on leave until Friday
+		Backup: Mia Falk sick
+		Mia Falk (Stellvertreterin) Urlaub
+		Mia Falk (Stellvertreterin)
+		Urlaubsvertretung Mia Falk`) {
+		titles[strings.TrimSpace(title)] = "counted mia"
+	}
+	wantTitles(t, NewLeaveRule(listTeam("Mia Falk", "Rob Tan"), nil, nil), titles)
+}
+
+func TestNameAfterParenthesesNeedsAWordForLeave(t *testing.T) {
+	wantTitles(t, NewLeaveRule(listTeam("Mia Falk", "Rob Tan", "Uwe Lang"), nil, nil), map[string]string{
+		"Mia Falk (Vertretung: Rob Tan), Uwe Lang Urlaub": "counted mia uwe?",
+		"Mia Falk (Sales), Uwe Lang Urlaub":               "counted mia uwe?",
+		"Mia Falk (Urlaub), Uwe Lang übernimmt":           "counted mia",
+		"Mia Falk (Uwe Lang is off later, sorry)":         "counted mia",
+		"Mia (Sales) Urlaub Mallorca":                     "counted mia",
+	})
 }
 
 func TestTitleCanSayThatNobodyIsAbsent(t *testing.T) {

@@ -17,8 +17,9 @@ const maxTitleLength = 300
 
 // A clause is a part of a title, with the punctuation that ends it.
 type clause struct {
-	words phrase
-	end   string
+	words    phrase
+	end      string
+	isRemark bool // it is in parentheses
 }
 
 var (
@@ -27,10 +28,12 @@ var (
 )
 
 func splitClauses(title string) (clauses []clause) {
+	depth := 0
 	for _, match := range clausePattern.FindAllStringSubmatch(andSigns.Replace(title), -1) {
 		if words := parsePhrase(match[1]); len(words) > 0 {
-			clauses = append(clauses, clause{words, strings.TrimSpace(match[2])})
+			clauses = append(clauses, clause{words, strings.TrimSpace(match[2]), depth > 0})
 		}
+		depth += strings.Count(match[2], "(") - strings.Count(match[2], ")")
 	}
 	return clauses
 }
@@ -78,6 +81,32 @@ func withoutSubstitutes(clauses []clause, named []personName) (kept []clause) {
 		kept = append(kept, c)
 	}
 	return kept
+}
+
+// coversNobody reports whether a title has no other person for whom name could stand in. Its word for a substitute is then a role,
+// as in "Deputy Anna Berger on leave" or "Customer Contact: Anna Berger vacation".
+func coversNobody(clauses []clause, name personName) bool {
+	title, isAfterName := joinClauses(clauses), false
+	before, cover, _ := cutAtCover(title, []personName{name})
+	if len(cover) > 1 || cover.isOneOf(coverVerbs) || before.hasLeaveWord() && !before.hasName(name.words) {
+		return false // as in "covered by", "covers" and "Vacation, backup: Anna Berger"
+	}
+	for _, c := range clauses {
+		words := c.words.withoutName(name.words)
+		isAfterName = isAfterName || len(words) < len(c.words)
+		if len(words) < len(c.words) && words.hasLeaveWord() {
+			words, _ = words.cutAfterLeaveWord()
+		}
+		others := words.without(coverPhrases).subject(nil)
+		isPartOfRole := len(others) == 1 && words.hasAny(coverPhrases) && title.hasLeaveWord()
+		if len(others) > 0 && !isPartOfRole {
+			return false
+		}
+		if isAfterName && words.hasLeaveWord() && c.end != ":" {
+			break // the rest says when or where
+		}
+	}
+	return true
 }
 
 func (c clause) continuesList() bool { return c.end == "," || c.end == "/" || c.end == ":" }

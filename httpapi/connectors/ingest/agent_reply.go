@@ -31,11 +31,16 @@ func (t Ingester) recordAgentReply(ctx context.Context, c store.Connector, e con
 		return nil
 	}
 	inbox, _ := v.Inboxes.Get(c.Inbox)
-	_, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveMessage{
+	out, after, err := t.propose(ctx, c, e, actor, fsm.ReceiveMessage{
 		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), Direction: "outbound", To: &to[0], OtherAddresses: to[1:], SentAt: sentAt(e), Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()), Automatic: e.Automatic,
 	})
-	return err
+	isReceivedCopy := e.Mail != nil && e.Mail.IsCopiedToMailbox && !e.Mail.IsInSentFolder
+	if err != nil || !isReceivedCopy || out.Subject.Kind != store.ResourceConversation {
+		return err
+	}
+	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
+	return t.linkThread(ctx, after, c, e, row) // the customer may answer the author alone, who then forwards that
 }
 
 func (t Ingester) addReply(ctx context.Context, c store.Connector, e connectors.Event, row store.Conversation) (*store.State, error) {

@@ -150,7 +150,7 @@ func (r mailReader) interpretCompanyMail(author connectors.Person, isTrusted boo
 	isOutgoing := isTrusted && (isSentCopy || !envelope.IsToMailbox())
 	isReply := isOutgoing && isAddressed || r.isProvenReply(author)
 	switch {
-	case r.isCopiedByAgent(author) && !r.isProvenReply(author):
+	case r.isCopiedByAgent(author) && (!r.isProvenReply(author) || r.bringsFirstAnswer(row)):
 		return r.interpretAgentCopy(author, reply)
 	case isReply && !isOwnRequest:
 		reply.Automatic = reply.Automatic || isKnown && r.isWebsiteConfirmation(row)

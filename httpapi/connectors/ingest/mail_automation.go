@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -68,14 +69,25 @@ func (r mailReader) isGeneratedRequest(customer connectors.Person) bool {
 			return decision.Accepted
 		}
 	}
-	isGroupPost := marks.Group != "" && !marks.IsAutoSubmitted && !r.isInCompany(customer)
-	isNewsletter := marks.IsBulk && marks.ListID != "" && marks.Group == "" && !r.hasCompanyListID()
+	isThroughGroup := marks.Group != "" && !isListOrNoReply(customer.Email, marks.Group)
+	isGroupPost := isThroughGroup && !marks.IsAutoSubmitted && !marks.IsMassMail && !r.isInCompany(customer)
+	isNewsletter := marks.IsBulk && marks.ListID != "" && !isThroughGroup && !r.hasCompanyListID()
 	if envelope.IsFollowUp && !isGroupPost || isNewsletter || marks.IsCalendarNotice {
 		return false
 	}
 	isOutsideContact := func(p connectors.Person) bool { return r.isOutsider(p) && r.contactOf(p) != 0 }
 	namesOtherDomain := r.isOutsider(envelope.ReplyTo) && r.domainOf(envelope.ReplyTo) != r.domainOf(envelope.Origin)
 	return isOutsideContact(envelope.Origin) || isOutsideContact(customer) || (isGroupPost || namesOtherDomain) && !r.isDiscussion()
+}
+
+var (
+	noReplyAddress = regexp.MustCompile(`^[^@]*not?[-_.]?reply`)
+	listCommand    = regexp.MustCompile(`[-+](request|bounces|owner|digest|help)\b[^@]*@`)
+)
+
+// isListOrNoReply reports whether an author takes no answers, or is the group itself, as users-request@ is for the digests of users@.
+func isListOrNoReply(author, group string) bool {
+	return author == group || listCommand.ReplaceAllString(author, "@") == group || noReplyAddress.MatchString(author)
 }
 
 // isDiscussion reports whether the email asks for answers to its list, and so none from the mailbox.

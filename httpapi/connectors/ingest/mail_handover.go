@@ -131,7 +131,7 @@ func (r mailReader) interpretAgentCopy(author connectors.Person, reply connector
 		return r.inBranchOfCustomer(reply)
 	}
 	customer, found := findPerson(r.envelope.Others, func(p connectors.Person) bool { return !r.isInCompany(p) })
-	if found && r.envelope.StartsThread {
+	if found && r.startsThreadWith(r.contactOf(customer)) {
 		reply.Customer, reply.Branch, reply.Agent = customer, "", connectors.Person{}
 		if r.mayGetAnswer(author, customer) {
 			reply.Agent = author
@@ -142,6 +142,26 @@ func (r mailReader) interpretAgentCopy(author connectors.Person, reply connector
 		return r.listAgentMail(author, customer)
 	}
 	return r.inBranchOfCustomer(r.asHandOver(customer))
+}
+
+// startsThreadWith decides a doubtful subject by what a wrong guess costs: a hand-over can take a customer from their owner,
+// and an outbound message brings a customer without one to nobody.
+func (r mailReader) startsThreadWith(customer store.ContactHandle) bool {
+	contact, _ := r.state.Contacts.Get(customer)
+	_, hasOwner := r.state.Agents.GetUnlessRemoved(contact.Owner)
+	return r.envelope.StartsThread && (hasOwner || !r.envelope.ResemblesForward)
+}
+
+// bringsFirstAnswer reports whether the email follows one that Rondo has not seen, while nobody has row. As a reply, it would reach nobody.
+func (r mailReader) bringsFirstAnswer(row store.Conversation) bool {
+	answered := r.event
+	answered.Conversation.ID = r.envelope.InReplyTo
+	_, isSeen := linkedConversation(r.state, r.connector, answered)
+	return awaitsFirstAnswer(row) && !isSeen && !r.startsThreadWith(row.Contact)
+}
+
+func awaitsFirstAnswer(row store.Conversation) bool {
+	return row.Direction == store.Outbound && row.Messages.InboundMs == 0 && row.CurrentAssignee() == 0
 }
 
 // mayGetAnswer reports whether the author may count as the writer, who gets the customer's answer ahead of their owner.
@@ -158,7 +178,8 @@ func (r mailReader) mayGetAnswer(author, customer connectors.Person) bool {
 // hasOpenConversation counts a colleague only while they wait. An alias can have an outbound conversation that nobody ever closes.
 func (r mailReader) hasOpenConversation(p connectors.Person) bool {
 	row, found := r.state.Conversations.LatestInInbox(r.contactOf(p), r.connector.Inbox)
-	return found && row.Status != store.StatusClosed && r.isOutsider(p) && (row.IsOwedResponse() || !r.isInCompany(p))
+	isOpen := found && row.Status != store.StatusClosed && !r.bringsFirstAnswer(row)
+	return isOpen && r.isOutsider(p) && (row.IsOwedResponse() || !r.isInCompany(p))
 }
 
 func (r mailReader) holdsOpenLead(author, customer connectors.Person) bool {

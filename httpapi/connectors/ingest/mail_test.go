@@ -40,6 +40,7 @@ const (
 	throughGroup = "; Precedence: list; List-Id: <all.groups.example>; List-Post: <mailto:All@groups.example?subject=Hello>"
 	toGroup      = "; Reply-To: all@groups.example"
 
+	boWritesToKim = "From: bo@; To: kim@kim.example; Cc: help@"
 	kimIsAnswered = "From: help@; To: kim@kim.example; Re: 1; Sent: 1"
 )
 
@@ -59,6 +60,17 @@ func TestMailIsInterpreted(t *testing.T) {
 		"an agent forwards with the mailbox in Cc": {
 			list{"From: bo@; To: lou@lou.example; Cc: help@; References: <a>", "From: bo@; To: kim@kim.example; Cc: help@; Subject: WG: Order"},
 			list{"lou@lou.example waits", "kim@kim.example waits"}, nil},
+		"an agent forwards the private answer to their own email": {
+			list{boWritesToKim, "From: bo@; To: help@; Re: unseen; References: <1> <unseen>"}, list{"kim@kim.example waits"}, nil},
+		"an agent answers that private answer": {
+			list{boWritesToKim, boWritesToKim + "; Re: unseen; References: <1> <unseen>"}, list{"kim@kim.example waits"}, nil},
+		"an agent answers an unseen email in another thread": {
+			list{boWritesToKim, boWritesToKim + "; Re: unseen"}, list{"kim@kim.example waits"}, nil},
+		"an agent's reminders and second thread hand nobody over": {
+			list{boWritesToKim, boWritesToKim + "; Re: 1", boWritesToKim + "; Re: 2; References: <1> <2>", boWritesToKim},
+			list{"kim@kim.example answered"}, nil},
+		"another recipient answers an agent's email": {
+			list{boWritesToKim, "From: lou@lou.example; To: help@; Re: 1"}, list{"kim@kim.example answered", "lou@lou.example waits"}, nil},
 		"an agent's email to a stranger, with the mailbox in Bcc, opens nothing": {
 			list{"From: bo@; To: lou@lou.example"}, nil, list{"agent_mail bo@acme.example"}},
 		"an agent's email to an alias is no reply to it": {
@@ -152,6 +164,15 @@ func TestMailIsInterpreted(t *testing.T) {
 		"a group that wants the answers admits only a contact": {
 			list{kimAsks, kimIsAnswered, kimAsks + toGroup + throughGroup, "From: lou@lou.example; To: help@" + toGroup + throughGroup},
 			list{"kim@kim.example waits"}, list{"generated_mail lou@lou.example"}},
+		"bulk email that takes posts admits only a contact": {
+			list{kimAsks, kimIsAnswered, kimAsks + "; Precedence: bulk" + throughGroup,
+				"From: lou@lou.example; To: help@; Precedence: bulk" + throughGroup},
+			list{"kim@kim.example waits"}, list{"generated_mail lou@lou.example"}},
+		"a list and an address that takes no answers are no customers": {
+			list{"From: all@groups.example" + throughGroup, "From: all-request@groups.example" + throughGroup,
+				"From: no-reply@shop.example" + throughGroup, "From: all-stars@groups.example" + throughGroup},
+			list{"all-stars@groups.example waits"},
+			list{"generated_mail all@groups.example", "generated_mail all-request@groups.example", "generated_mail no-reply@shop.example"}},
 		"a stranger's program posts to a group": {list{kimAsks + throughGroup + generated}, nil, list{"generated_mail kim@kim.example"}},
 		"a newsletter takes posts only on the web": {
 			list{kimAsks + "; Precedence: list; List-Id: <news.kim.example>; List-Post: <https://kim.example/post>"},
@@ -219,6 +240,28 @@ func TestAnswerToAgentsOwnEmailKeepsTheOwner(t *testing.T) {
 		if kim, _ := v.Contacts.ByID("kim"); v.Agents.IDOf(kim.Owner) != k.want {
 			t.Errorf("%+v: the owner is %q", k, v.Agents.IDOf(kim.Owner))
 		}
+	}
+}
+
+func TestSubjectTellsAForwardWithoutReferences(t *testing.T) {
+	for subject, want := range map[string][2]string{ // without and with an owner
+		"Doorst: Klacht": {"waits", "waits"},
+		"VS: Problem":    {"waits", "waits"},
+		"Problem (fwd)":  {"waits", "waits"},
+		"[Fwd: Problem]": {"waits", "waits"},
+		"Trs: Masalah":   {"waits", "answered"},
+		"Пересл: Заказ":  {"waits", "answered"},
+		"Quote: chairs":  {"answered", "answered"},
+		"Oak vs pine":    {"answered", "answered"},
+	} {
+		t.Run(subject, func(t *testing.T) {
+			for at, owner := range []store.AgentID{"", "bo"} {
+				c := newMailCompany(t)
+				c.apply(fsm.PutContact{ID: "kim", Name: "Kim", Addresses: []string{"kim@kim.example"}, Owner: owner})
+				c.mail(boWritesToKim + "; Subject: " + subject)
+				c.wantConversations("kim@kim.example " + want[at])
+			}
+		})
 	}
 }
 

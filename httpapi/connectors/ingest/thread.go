@@ -11,8 +11,10 @@ import (
 
 // linkThread is linkConversation for a message or a reply. In a colleague's thread, it also links a follow-up's own id, because some
 // mail programs refer only to the email that they answer. An outsider's email needs no link to join their open conversation.
+// In an outbound conversation, that link tells an agent's reminder from their answer to the customer's private email.
 func (t Ingester) linkThread(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
-	isColleaguesFollowUp := e.Mail != nil && e.Mail.IsFollowUp && e.Mail.MessageID != "" && e.Traits.Has(store.TraitOwnThread)
+	isFollowUp := e.Mail != nil && e.Mail.IsFollowUp && e.Mail.MessageID != ""
+	isColleaguesFollowUp := isFollowUp && (e.Traits.Has(store.TraitOwnThread) || awaitsFirstAnswer(row))
 	if err := t.linkConversation(ctx, v, c, e, row); err != nil || !isColleaguesFollowUp {
 		return err
 	}

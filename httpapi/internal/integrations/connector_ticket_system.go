@@ -155,6 +155,16 @@ func (t ConnectorTest) tryWriting(v *store.State, system *helpdesk.TicketSystem,
 	if ticket.Status == store.TicketClosed || ticket.Status == store.TicketDeleted {
 		return errors.New("it is not open; name an open ticket")
 	}
+	if ingest.IsExcludedByMapping(v, t.Connector, ingest.EventFromListing(t.Connector, ticket)) {
+		return errors.New("the setting only_inboxes excludes it; name a ticket that the connector takes")
+	}
+	listed, err := system.ListChanged(ctx, ticket.Updated.Add(-time.Second)) // unlike a read by id, a list keeps to the project
+	if err != nil {
+		return fmt.Errorf("listing the changes since its last one failed, so try a newer ticket: %w", err)
+	}
+	if !slices.ContainsFunc(listed, func(other helpdesk.Conversation) bool { return other.ID == id }) {
+		return errors.New("it is not listed in the connector's project; name a ticket of that project, or wait if it has just changed")
+	}
 	accountOf := func(handle store.AgentHandle) string {
 		agent, _ := v.Agents.Get(handle)
 		account, _ := desk.AccountOfAgent(agent)

@@ -162,7 +162,7 @@ func (h *Handlers) withCaptchaCheck(act rest.Action) rest.Action {
 		connector, _ := v.Connectors.ByID(view.ID)
 		if isRecentForm(v, connector.Stats.WithoutTokenMs) {
 			view.Warnings = append(view.Warnings, render.WarningView{Code: "captcha_token_missing", Detail: "recent forms had no CAPTCHA token, " +
-				"and such forms will be rejected; check that every page with this form has the widget"})
+				"and such forms are rejected once one token has passed; check that every page with this form has the widget"})
 		}
 		if len(connector.SecretsAt(connectors.FormSecretName, v.NowMs)) > 0 {
 			view.Warnings = append(view.Warnings, render.WarningView{Code: "captcha_replaces_secret", Detail: "forms without the signing secret " +

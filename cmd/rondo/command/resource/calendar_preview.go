@@ -46,7 +46,7 @@ var verdictTexts = map[hours.Verdict]string{
 	hours.Ambiguous:    "no: needs a --spelling",
 	hours.Yearly:       "no: repeats yearly",
 	hours.AtWork:       "no: at work",
-	hours.NoMember:     "no: names no member",
+	hours.NoMember:     "no: names no member as absent",
 	hours.TooShort:     "no: short, and no word for leave",
 	hours.OfColleague:  "no: about a colleague",
 	hours.NotLeave:     "no: not recognised as leave",

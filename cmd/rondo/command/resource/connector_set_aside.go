@@ -9,7 +9,7 @@ import (
 
 var senderAddressFlag = catalog.Field{Pointer: "/address", Kind: catalog.Text, Flag: "address", Help: "the sender's address"}
 
-// acceptanceLimit follows each confirmation that may have accepted a sender.
+// acceptanceLimit follows a decision on a sender.
 const acceptanceLimit = "Accepting a sender never admits responses that are automatic: auto-replies and bounces are still set aside."
 
 var setAsideActions = []action{
@@ -61,10 +61,7 @@ func showRecoveredItem(p *cli.Printer, raw []byte) error {
 	if doc["conversation"] == "" {
 		return p.Line("the form is submitted, and a rule waits before it opens the lead")
 	}
-	if err := p.Line("the item is now in conversation %s", cli.FormatValue(doc["conversation"])); err != nil {
-		return err
-	}
-	return p.Line("%s", acceptanceLimit)
+	return p.Line("the item is now in conversation %s", cli.FormatValue(doc["conversation"]))
 }
 
 func showSetAside(p *cli.Printer, raw []byte) error {

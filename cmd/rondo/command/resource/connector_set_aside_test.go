@@ -8,15 +8,16 @@ import (
 )
 
 func TestAcceptingASenderSaysWhatStaysSetAside(t *testing.T) {
-	var out strings.Builder
 	for _, a := range setAsideActions {
 		if a.use == "recover CONNECTOR" || a.use == "sender CONNECTOR" {
+			var out strings.Builder
 			if err := a.show(&cli.Printer{Out: &out}, []byte(`{"conversation":"c1"}`)); err != nil {
 				t.Fatal(err)
 			}
+			want := a.use == "sender CONNECTOR" // a recovered item can be a form
+			if got := strings.Contains(out.String(), "auto-replies"); got != want {
+				t.Errorf("%s prints %q; mentions auto-replies: got %t, want %t", a.use, out.String(), got, want)
+			}
 		}
-	}
-	if strings.Count(out.String(), "\nAccepting a sender never admits responses") != 2 {
-		t.Errorf("recover and sender print %q, want the limit of an acceptance after each", out.String())
 	}
 }

@@ -47,7 +47,7 @@ export const leave: typeof english = {
     ambiguous: "Namen als Schreibweise eines Mitglieds ergänzen",
     yearly: "Wiederholt sich jährlich",
     at_work: "Bei der Arbeit",
-    no_member: "Nennt kein Mitglied",
+    no_member: "Nennt kein Mitglied als abwesend",
     too_short: "Kurz und ohne Begriff für Urlaub",
     colleague: "Betrifft einen anderen Agenten",
     not_leave: "Nicht als Abwesenheit erkannt",

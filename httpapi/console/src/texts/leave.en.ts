@@ -51,7 +51,7 @@ export const leave = {
     ambiguous: "Add the name as one member’s spelling",
     yearly: "Repeats yearly",
     at_work: "At work",
-    no_member: "Names no member",
+    no_member: "Names no member as absent",
     too_short: "Short, and no word for leave",
     colleague: "About a colleague",
     not_leave: "Not recognized as leave",

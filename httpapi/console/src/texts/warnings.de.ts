@@ -15,7 +15,7 @@ export const warnings: typeof english = {
     captcha_not_checked: "Formulare werden ungeprüft angenommen, weil sich das CAPTCHA nicht prüfen lässt.",
     captcha_replaces_secret: "Formulare ohne das Signatur-Secret werden angenommen, wenn sie das CAPTCHA bestehen.",
     captcha_token_missing:
-      "Zuletzt kamen Formulare ohne CAPTCHA-Token an. Solche werden künftig abgelehnt. Prüfen Sie, ob jede Seite das Widget enthält.",
+      "Formulare ohne CAPTCHA-Token wie zuletzt werden ab dem ersten gültigen Token abgelehnt. Prüfen Sie, ob jede Seite das Widget hat.",
     case_mismatch: "Ein Tag verfehlt eine Regel nur wegen der Groß- und Kleinschreibung.",
     closes_inactive: "Ruhende Konversationen, die in zehn Minuten geschlossen werden: {count}. Ihre Kundenbetreuer bleiben.",
     created_token: "Tokens, die dieser Agent erstellt hat, bleiben gültig.",

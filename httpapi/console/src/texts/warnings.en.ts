@@ -14,7 +14,8 @@ export const warnings = {
     bot_without_status: "The bot is shown as unavailable, but gets this inbox’s conversations until you first set its status.",
     captcha_not_checked: "Forms are accepted without a check, because the CAPTCHA cannot be verified.",
     captcha_replaces_secret: "Forms without the signing secret are accepted if they pass the CAPTCHA.",
-    captcha_token_missing: "Recent forms had no CAPTCHA token, and such forms will be rejected. Check that every page has the widget.",
+    captcha_token_missing:
+      "Recent forms had no CAPTCHA token. Such forms are rejected once one token has passed. Check that every page has the widget.",
     case_mismatch: "A tag misses a rule only by its letter case.",
     closes_inactive: "Quiet conversations that will close in ten minutes: {count}. Their owners stay.",
     created_token: "Tokens that this agent created keep working.",
