@@ -16,16 +16,22 @@ func (a InboxAssignment) keepsUnanswered() bool {
 	return a.HandOffUnanswered != nil && !*a.HandOffUnanswered
 }
 
-// noteFirstBotMessage records that a bot reports its messages. An automatic one without an actor can be the channel's greeting.
-func (tx *Tx) noteFirstBotMessage(rec *store.Record, c *store.Conversation) {
+// noteBotMessage records that a bot reports its messages. A bot may well mark its answers as automatic, so those of c's own
+// bot count too. An automatic message without an actor can be the channel's greeting.
+func (tx *Tx) noteBotMessage(rec *store.Record, c *store.Conversation) {
 	if rec.Event != store.MessageSent {
 		return
 	}
 	author, _ := replyAuthor(tx.State, rec.Actor, c)
 	bot, _ := tx.Agents.Get(author)
-	isFirst := bot.Kind == store.Bot && bot.FirstMessageMs == 0
 	mayBeGreeting := rec.Automatic && rec.Actor != agentPrincipal+string(bot.ID)
-	if !isFirst || mayBeGreeting || !tx.Has(feature.SilentBotsHandOff) {
+	if bot.Kind != store.Bot || mayBeGreeting || !tx.Has(feature.SilentBotsHandOff) {
+		return
+	}
+	if rec.Automatic && !rec.Late && c.CurrentAssignee() == bot.Handle {
+		c.Messages.RecordBotOutbound(tx.NowMs)
+	}
+	if bot.FirstMessageMs != 0 {
 		return
 	}
 	bot.FirstMessageMs = tx.NowMs

@@ -75,6 +75,28 @@ func TestSilentBotKeepsCustomer(t *testing.T) {
 	}
 }
 
+func TestAutomaticMessageAnswersOnlyFromOwnBot(t *testing.T) {
+	for sender, want := range map[store.AgentID]store.AgentID{"robo": "robo", "other": "ana", "ben": "ana", "": "ana"} {
+		t.Run(string(sender), func(t *testing.T) {
+			h := newBotHarness(t, store.MaxFeatureLevel)
+			h.mustApply(PutAgent{ID: "other", Name: "Other", Kind: "bot"})
+			h.letBotAnswerAnother()
+			message := AddMessage{Conversation: "c", ID: "auto", Direction: "outbound", Automatic: true, MintedID: "unused"}
+			if sender == "" {
+				h.mustApply(message)
+			} else {
+				h.mustApplyByAgent(sender, message)
+			}
+			h.passSeconds(store.DefaultAlertAfterSeconds)
+			status := store.StatusOpen
+			if want == "robo" {
+				status = store.StatusPending
+			}
+			h.wantAssignee("c", want, status)
+		})
+	}
+}
+
 func TestSilentBotGetsItsFullTimeAfterAnAssignment(t *testing.T) {
 	h := newBotHarness(t, store.MaxFeatureLevel)
 	h.mustApplyByAgent("robo", replyCommand("c", "answer"))

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -25,10 +27,10 @@ func endsPendingByReply(s *store.State, c *store.Conversation) bool {
 	return c.Status == store.StatusPending && (c.Assignment.Assignee != 0 || !isTicket(s, c)) && s.Has(feature.PeopleTakeOver)
 }
 
-// takeOverByReply gives the pending conversation c to the person who has replied, or hands it off if they cannot claim it.
+// takeOverByReply gives the pending conversation c to the person who has replied, or hands it off if a reply gives them nothing.
 func (tx *Tx) takeOverByReply(c *store.Conversation, by store.Agent) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	canClaim := !by.Removed && !by.IsLockedOut() && failedClaimChecks(tx.State, *c, by) == 0
+	canClaim := isAssignedByActing(tx.State, *c, by) && failedClaimChecks(tx.State, *c, by) == 0
 	tx.message = message{}
 	if inbox.Rules.NoAssignOnReply || !canClaim || !tx.mayTakeOver(c, by) {
 		tx.handOffFromBot(c, store.ConversationHandedOff)
@@ -41,7 +43,7 @@ func (tx *Tx) takeOverByReply(c *store.Conversation, by store.Agent) store.Warni
 
 // rejectBotAfterHandoff rejects a bot's command that closes or moves a conversation which has passed from it to people.
 func (tx *Tx) rejectBotAfterHandoff(command Command, by store.Agent) (r *store.Rejection) {
-	if by.Kind != store.Bot || !closesOrMoves(command) || !tx.Has(feature.BotsLetGo) {
+	if by.Kind != store.Bot || !closesOrMoves(tx.State, command) || !tx.Has(feature.BotsLetGo) {
 		return nil
 	}
 	forEachStringField(command, func(field any) {
@@ -54,18 +56,20 @@ func (tx *Tx) rejectBotAfterHandoff(command Command, by store.Agent) (r *store.R
 	return r
 }
 
-func closesOrMoves(command Command) bool {
-	switch command.(type) {
+func closesOrMoves(s *store.State, command Command) bool {
+	switch command := command.(type) {
+	case TransferConversation:
+		return !command.changesNothing(s)
 	case CloseConversation, SnoozeConversation, MarkJunk,
-		AssignConversation, UnassignConversation, ClaimConversation, RequeueConversation, TransferConversation, RemoveFromTeam:
+		AssignConversation, UnassignConversation, ClaimConversation, RequeueConversation, RemoveFromTeam:
 		return true
 	default:
 		return false
 	}
 }
 
-// hasPassedToPeople reports whether people have c, and the bot had it earlier without being a member of its team. Where the
-// history cannot tell, the inbox's bot is assumed to have had it.
+// hasPassedToPeople reports whether people have c, and the bot had it earlier, or was bypassed, without being a member of its team.
+// Where the history cannot tell, the inbox's bot is assumed to have had it.
 func hasPassedToPeople(s *store.State, c store.Conversation, bot store.Agent) bool {
 	if c.Status == store.StatusPending || c.Status == store.StatusClosed || c.Assignment.Assignee == bot.Handle {
 		return false
@@ -73,11 +77,16 @@ func hasPassedToPeople(s *store.State, c store.Conversation, bot store.Agent) bo
 	leavesBot := func(rec *store.Record) bool {
 		return rec.Decision != nil && rec.Decision.PreviousState != nil && rec.Decision.PreviousAssignee == bot.Handle
 	}
-	rec, isKnown := findRecentRecord(s, c, func(rec *store.Record) bool { return leavesBot(rec) || rec.Previous == 0 })
+	answersFirst := isInboxBot(s, &c, bot)
+	bypassesBot := func(rec *store.Record) bool {
+		isBypass := func(note store.DecisionNote) bool { return note == store.BotAtCapacity || note == store.BotAbsent }
+		return answersFirst && rec.Decision != nil && slices.ContainsFunc(rec.Decision.Notes, isBypass)
+	}
+	rec, isKnown := findRecentRecord(s, c, func(rec *store.Record) bool { return leavesBot(rec) || bypassesBot(rec) || rec.Previous == 0 })
 	team := c.Assignment.Team
 	if leavesBot(&rec) {
 		team = rec.Decision.PreviousState.Team
-	} else if isKnown || !isInboxBot(s, &c, bot) {
+	} else if isKnown && !bypassesBot(&rec) || !answersFirst {
 		return false
 	}
 	_, isMember := s.Members.Lookup(team, bot.Handle)

@@ -36,9 +36,9 @@ func TestPersonTakesOverFromBot(t *testing.T) {
 		afterClaim, replied store.AgentID
 	}{
 		{"a member", InboxAssignment{}, "ben", "ben", "ben"},
-		{"a supervisor", InboxAssignment{}, "boss", "boss", "boss"},
+		{"a supervisor outside the team", InboxAssignment{}, "boss", "boss", "ana"},
 		{"a member, where supervisors reassign", InboxAssignment{Reassign: "supervisors"}, "ben", "robo", "ana"},
-		{"a supervisor, where supervisors reassign", InboxAssignment{Reassign: "supervisors"}, "boss", "boss", "boss"},
+		{"a supervisor, where supervisors reassign", InboxAssignment{Reassign: "supervisors"}, "chief", "chief", "chief"},
 		{"where a reply takes nothing", InboxAssignment{AnsweringTakes: new(false)}, "ben", "ben", "ana"},
 		{"at a limit that binds claims", InboxAssignment{}, "full", "robo", "ana"},
 		{"another bot", InboxAssignment{}, "other", "robo", "robo"},
@@ -54,6 +54,7 @@ func TestPersonTakesOverFromBot(t *testing.T) {
 				h := newBotHarness(t, store.MaxFeatureLevel)
 				h.putBotInbox(c.inbox)
 				h.mustApply(PutAgent{ID: "boss", Name: "Boss", Role: "admin"}, PutAgent{ID: "other", Name: "Other", Kind: "bot"},
+					PutAgent{ID: "chief", Name: "Chief", Role: "admin"}, PutMember{Team: "t", Agent: "chief"},
 					PutAgent{ID: "full", Name: "Full", Limits: &LimitSettings{Open: new(uint32(1)), BindsPeople: true}},
 					openCommand("busy"), AssignConversation{Conversation: "busy", Agent: "full"})
 				h.applyByAgent(c.by, action)
@@ -107,6 +108,39 @@ func TestTransferHandsOff(t *testing.T) {
 			h.mustApplyByAgent("ben", AssignConversation{Conversation: "c", Agent: "ben"})
 			h.wantRejectedByAgent("robo", HandOffConversation{Conversation: "c"}, store.NotPending)
 		})
+	}
+}
+
+func TestBotRepeatsItsTransfer(t *testing.T) {
+	for _, reassign := range []string{"", "supervisors"} {
+		h := newBotHarness(t, store.MaxFeatureLevel)
+		h.putBotInbox(InboxAssignment{Reassign: reassign})
+		transfer := TransferConversation{Conversation: "c", Team: "t", Attributes: &map[string]string{"order": "77"}}
+		h.mustApplyByAgent("robo", transfer)
+		revision := h.conversation("c").Revision
+		h.mustApplyByAgent("robo", transfer)
+		for _, change := range []TransferConversation{
+			{Conversation: "c", Team: "t", Reassign: true},
+			{Conversation: "c", Team: "t", Requires: &store.Requirement{Language: "es"}},
+			{Conversation: "c", Team: "t", Attributes: &map[string]string{"order": "78"}},
+		} {
+			h.wantRejectedByAgent("robo", change, store.NotPending)
+		}
+		if got := h.conversation("c").Revision; got != revision {
+			t.Errorf("reassign %q: the revision changed from %d to %d", reassign, revision, got)
+		}
+	}
+}
+
+func TestBotLeavesWhatBypassedIt(t *testing.T) {
+	for _, bypass := range []Command{
+		PutAgent{ID: "robo", Name: "Robo", Kind: "bot", Limits: &LimitSettings{Open: new(uint32(1))}},
+		PutPresence{Agent: "robo", Status: "away"},
+	} {
+		h := newBotHarness(t, store.MaxFeatureLevel)
+		h.mustApply(PutAgent{ID: "janitor", Name: "Janitor", Kind: "bot"}, bypass, openCommand("bypassed"))
+		h.wantRejectedByAgent("robo", CloseConversation{"bypassed"}, store.NotPending)
+		h.mustApplyByAgent("janitor", CloseConversation{"bypassed"})
 	}
 }
 

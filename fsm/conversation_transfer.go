@@ -101,8 +101,15 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	// A rule only chooses the team for a later handoff, because it would otherwise bypass the bot for every customer.
-	if row.Status == store.StatusPending && tx.rules.current == nil && tx.Has(feature.TransfersHandOff) {
+	mayHandOff := tx.rules.current == nil && tx.Has(feature.TransfersHandOff)
+	if row.Status == store.StatusPending && mayHandOff {
 		return c.handOff(tx, row, team)
+	}
+	// A bot may repeat its transfer, even where only supervisors could take the conversation from its new assignee.
+	hasPrecondition := c.IfAssignee.Set || c.IfDecision != ""
+	if mayHandOff && !hasPrecondition && tx.caller().Agent.Kind == store.Bot && c.changesNothing(tx.State) {
+		tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
+		return tx.conversationResult(false), nil
 	}
 	leavesAssignee := c.Reassign || c.update().disqualifiesAssignee(tx.State, row, team.Handle)
 	reassigns := leavesAssignee && responsibleAgent(&row) != 0 && !isWithBot(tx.State, &row)
@@ -124,6 +131,14 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	result := tx.conversationResult(false)
 	result.Warnings = tx.noEligibleMemberWarnings(row.Handle)
 	return result, nil
+}
+
+// changesNothing reports whether a conversation that is not pending is already as c would leave it.
+func (c TransferConversation) changesNothing(s *store.State) bool {
+	row, _ := s.Conversations.ByID(c.Conversation)
+	team, exists := s.Teams.ByID(c.Team)
+	moves := !exists || row.Assignment.Team != team.Handle || c.Reassign && responsibleAgent(&row) != 0
+	return !moves && !c.update().changesRequirement(&row) && !c.update().mergeAttributes(s, &row)
 }
 
 // handOff transfers a pending conversation.

@@ -3,7 +3,10 @@ package httpapi
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
 // newBotFixture lets the bot robo answer first in the inbox web. Its messages are sent without an actor.
@@ -63,4 +66,40 @@ func TestBotNoteNeedsDetails(t *testing.T) {
 
 	c.mustSend("admin", "POST /v1/contacts/kim/erase")
 	c.expect("admin", preview+`{"draft":{`+template+`}}`, http.StatusOK, "!Charged")
+}
+
+func TestBotReportCountsAutomaticAnswers(t *testing.T) {
+	h := newHandlerWithQueues(t)
+	doRequest(h, "PUT", "/v1/agents/robo", `{"name":"Robo","kind":"bot"}`)
+	doRequest(h, "PUT", "/v1/inboxes/chat", `{"name":"Chat","assignment":{"mode":"manual","bot":"robo"}}`)
+	for id, actor := range map[string]string{"answered": "agent:robo", "greeted": "system:channel"} {
+		path := "/v1/conversations/" + id
+		doRequest(h, "POST", "/v1/conversations", fmt.Sprintf(`{"id":%q,"inbox":"chat","from":{"address":"%[1]s@example.com"}}`, id))
+		message := fmt.Sprintf(`{"id":%q,"direction":"outbound","automatic":true}`, id)
+		if r := doRequest(h, "POST", path+"/messages", message, rest.ActorHeader, actor); r.status != http.StatusOK {
+			t.Fatalf("the message of %s: got %d %s, want 200", actor, r.status, r.body)
+		}
+		doRequest(h, "POST", path+"/close", "")
+	}
+	const want = `"bot":{"resolved":1,"closed_unanswered":1,`
+	if got := doRequest(h, "GET", "/v1/reports/waiting", "").body; !strings.Contains(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestHandoffAfterTransferWarnsOfDroppedValues(t *testing.T) {
+	c := newBotFixture(t, "kim")
+	const handoff = "POST /v1/conversations/kim/handoff "
+	const values = `"requires":{"language":"es"},"attributes":{"order":"77"}`
+	c.mustSend("admin", `PUT /v1/conversations/kim/team {"team":"sales",`+values+`}`)
+	c.expect("admin", handoff+`{}`, http.StatusOK, "!warnings")
+	c.expect("admin", handoff+`{`+values+`}`, http.StatusOK, "!warnings")
+	c.expect("admin", handoff+`{"requires":{"language":"de"},"attributes":{"order":"77","plan":"pro"}}`, http.StatusOK,
+		"value_not_applied", "requires: ignored", "attributes: ignored plan,", "pass them to the transfer")
+}
+
+func TestNoteAcceptsTypedText(t *testing.T) {
+	c := newBotFixture(t, "kim")
+	c.mustSend("admin", `POST /v1/conversations/kim/notes {"id":"n","text":"Damaged.\r\nOrder\t77\rKim"}`)
+	c.expect("admin", "GET /v1/conversations/kim/story", http.StatusOK, `"bot_note":"Damaged.\nOrder 77\nKim"`)
 }

@@ -15216,7 +15216,7 @@ paths:
       operationId: noteConversation
       tags: [conversations]
       summary: Add a note
-      description: Emits a `conversation.noted` event, which does not carry the text. The conversation's timeline shows the note.
+      description: Emits a `conversation.noted` event, which does not carry the text. The conversation's timeline shows the note. Line ends are stored as line feeds, and tabs as spaces.
       x-permission: conversations.note
       parameters:
         - name: id
@@ -49603,7 +49603,7 @@ components:
         template:
           type: string
           maxLength: 1000
-          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          pattern: ^[^\x00-\x09\x0B-\x1F\x7F-\x9F]*$
           nullable: true
           x-omitempty: true
           description: The message template. If omitted, the team's `assignment_message` is used.
@@ -50081,7 +50081,7 @@ components:
         text:
           type: string
           maxLength: 2000
-          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          pattern: ^[^\x00-\x08\x0B\x0C\x0E-\x1F\x7F-\x9F]*$
           nullable: true
           x-omitempty: true
           description: The text, at most 2,000 characters. It can have several lines. It appears in the timeline but not in events, and is deleted when the contact is erased or the event expires.
@@ -53826,7 +53826,7 @@ components:
         assignment_message:
           type: string
           maxLength: 1000
-          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          pattern: ^[^\x00-\x09\x0B-\x1F\x7F-\x9F]*$
           nullable: true
           x-omitempty: true
           description: The template of the message that tells a customer about a new assignee, at most 1000 characters. The placeholders are `{{contact.name}}`, `{{agent.name}}`, `{{team.name}}`, `{{inbox.name}}` and `{{conversation.id}}`. Add a default for an empty value after a bar, as in `{{contact.name|there}}`. Rondo emits one `assignment.message_due` event per assignment, and your messaging system sends the message. If omitted or null, there is no message.
@@ -58189,7 +58189,7 @@ components:
         assignment_message:
           type: string
           maxLength: 1000
-          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          pattern: ^[^\x00-\x09\x0B-\x1F\x7F-\x9F]*$
           nullable: true
           x-omitempty: true
           description: The template of the message that tells a customer about a new assignee, at most 1000 characters. The placeholders are `{{contact.name}}`, `{{agent.name}}`, `{{team.name}}`, `{{inbox.name}}` and `{{conversation.id}}`. Add a default for an empty value after a bar, as in `{{contact.name|there}}`. Rondo emits one `assignment.message_due` event per assignment, and your messaging system sends the message. If omitted or null, there is no message.

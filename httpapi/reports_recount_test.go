@@ -323,7 +323,8 @@ func wasHandedOff(steps []recordWithStateAfter) bool {
 func (r *reportRecount) botOutcome(steps []recordWithStateAfter, groups []string, excluded bool) {
 	isAnswered := slices.ContainsFunc(steps, func(at recordWithStateAfter) bool {
 		_, byPerson := r.replier(at)
-		return at.Event == store.MessageSent && !at.Automatic && at.pending && !byPerson
+		isSent := at.Event == store.MessageSent && (!at.Automatic || at.Actor == "agent:bot")
+		return isSent && at.pending && !byPerson
 	})
 	switch last := steps[len(steps)-1]; {
 	case excluded && last.closed && isAnswered:

@@ -70,7 +70,10 @@ func TestBotPage(t *testing.T) {
 	server := startDevCluster(t, "--nodes", "1").nodeAt(0)
 	adminToken := regexp.MustCompile(`rondo_\w+`).FindString(mustRunRondo(t, "access", "start", "--yes", "--server", server.url))
 	prompt := fmt.Sprintf("\n$ export RONDO_TOKEN=%s RONDO_URL=%s; ", adminToken, server.url)
-	runRecipe(t, server, strings.ReplaceAll(readFile(t, "../../../httpapi/manual/bots.md"), "\n$ ", prompt))
+	page := readFile(t, "../../../httpapi/manual/bots.md")
+	// The API rejects a note with this control character, and Kim must reach Ben all the same.
+	page = strings.Replace(page, "My parcel is damaged", "My parcel\a is damaged", 1)
+	runRecipe(t, server, strings.ReplaceAll(page, "\n$ ", prompt))
 }
 
 // runRecipe saves a recipe's files in a new directory and runs its commands there.

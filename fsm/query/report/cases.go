@@ -210,6 +210,8 @@ func (l *supportCaseLog) addRecord(rec *store.Record, staff agentDirectory) {
 		c.restartWaits(rec.TimeMs)
 	case rec.Event == store.MessageSent && !rec.Automatic, rec.Event == store.LeadWorked:
 		l.addReply(c, rec, staff)
+	case rec.Event == store.MessageSent && staff.bots[staff.named[rec.Actor]]: // a bot may mark its answers as automatic
+		l.addReply(c, rec, staff)
 	}
 	if rec.Decision != nil && !c.isClosed() { // a resolution belongs to the assignee at closing
 		c.applyDecision(rec, staff)

@@ -153,6 +153,17 @@ test("a bot hands off its own conversation once, and reaches no other", async ()
   assert.equal((await bot.call("explain")).match(/Wants a refund/g).length, 1);
 });
 
+test("a bot's preview has its conversation's requirements, and a late handoff leaves no note", async () => {
+  await open("eino", "Eino", { requires: { language: "fi" } });
+  const bot = await connect(await createToken("robo2", { agent: "robo", inboxes: ["help"] }), "--write", "--conversation", "eino");
+  assert.match(await bot.call("who_is_free", { inbox: "help" }), /Queued/);
+  assert.match(await bot.call("who_is_free", { inbox: "help", requires: { language: "de" } }), /jon was the next/);
+  const revision = async () => Number(firstRow(await bot.call("explain")).REVISION);
+  await bot.call("hand_off", { revision: await revision(), note: "Order\t77\r\nDamaged" });
+  await bot.fail("hand_off", { revision: await revision(), note: "Too late" });
+  assert.doesNotMatch(await bot.call("explain"), /Too late/);
+});
+
 test("every tool works through a failover", async () => {
   await open("zoe", "Zoe");
   const pending = await read(assistant, "zoe");

@@ -169,10 +169,12 @@ var conversationRoutes = []rest.Route{
 		Rejections:  []store.RejectionReason{store.InboxRemoved, store.NotForLeads, store.NotWorkable, store.AlreadyClosed},
 		ExamplePath: "/v1/conversations/c1/messages", ExampleBody: `{"id":"SM82","direction":"outbound","sent_at":"2026-11-21T09:10:00Z"}`,
 	}},
-	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/notes", Permission: "conversations.note", Action: rest.CommandAction[fsm.NoteConversation](renderConversation), RouteDoc: rest.RouteDoc{
-		ID: "noteConversation", Summary: "Add a note",
-		Description: "Emits a `conversation.noted` event, which does not carry the text. The conversation's timeline shows the note.",
-	}},
+	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/notes", Permission: "conversations.note",
+		Action: rest.CommandAction[fsm.NoteConversation](renderConversation, normalizeNote), RouteDoc: rest.RouteDoc{
+			ID: "noteConversation", Summary: "Add a note",
+			Description: "Emits a `conversation.noted` event, which does not carry the text. The conversation's timeline shows the note. " +
+				"Line ends are stored as line feeds, and tabs as spaces.",
+		}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations/{id}/decisions", Permission: "decisions.read", Query: rest.ListParameters("explain"), Action: rest.ListAction[render.DecisionView](listConversationDecisions), RouteDoc: rest.RouteDoc{
 		ID: "listDecisionsOfConversation", Summary: "List a conversation's decisions", Tag: "decisions",
 		Description: "Returns decisions, oldest first. " + hiddenText,
@@ -353,6 +355,13 @@ func defaultClaimingAgent(c *rest.Request, p *fsm.ClaimConversation) {
 func renderConversation(d rest.Applied) (ConversationChangeView, error) {
 	what, _, err := ViewConversationChange(d)
 	return what, err
+}
+
+var noteWhiteSpace = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\t", " ")
+
+// normalizeNote lets a note quote what a customer has typed, although the log allows no control character but the line feed.
+func normalizeNote(_ *rest.Request, note *fsm.NoteConversation) {
+	note.Text = noteWhiteSpace.Replace(note.Text)
 }
 
 // addMessage adds a message to a known conversation, using the message id as the idempotency

@@ -48,11 +48,29 @@ func newUpdatingAction[C fsm.Command](valuesOf func(*C) sentValues) rest.Action 
 			return rest.Response{}, err
 		}
 		return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (ConversationChangeView, error) {
-			view, err := renderConversation(d)
-			view.Warnings = slices.Concat(view.Warnings, sent.warnIfNotApplied(d), render.ViewTextWarnings(clean.Warnings))
+			view, decided, err := ViewConversationChange(d)
+			wasDecidedEarlier := decided.Decision != nil && decided.Seq < d.Seq
+			warn := sent.warnIfNotApplied
+			if _, isHandoff := any(command).(fsm.HandOffConversation); isHandoff && wasDecidedEarlier {
+				warn = sent.warnOfEarlierHandoff
+			}
+			view.Warnings = slices.Concat(view.Warnings, warn(d), render.ViewTextWarnings(clean.Warnings))
 			return view, err
 		})
 	})
+}
+
+// warnOfEarlierHandoff names the values that a handoff has dropped, because it followed a transfer and so decided nothing.
+func (sent sentValues) warnOfEarlierHandoff(d rest.Applied) (warnings []render.WarningView) {
+	const advice = ", because a transfer had already handed the conversation off; pass them to the transfer instead"
+	row, _ := d.State.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
+	if sent.requires != nil && !store.IsSameRow(*sent.requires, row.Requires) {
+		warnings = append(warnings, newNotAppliedWarning("requires: ignored the requirements"+advice))
+	}
+	if names := listUnsetAttributes(&row, sent.attributesOrNil()); names != "" {
+		warnings = append(warnings, newNotAppliedWarning("attributes: ignored "+names+advice))
+	}
+	return warnings
 }
 
 // warnIfNotApplied looks for the causes as well as the values, because a replay sees the changes of later requests.

@@ -186,9 +186,21 @@ func (p *prober) probeString(pointer string, schema *yaml.Node) {
 	}
 	switch {
 	case p.accepts(pointer, "aéa") && !p.accepts(pointer, "a\x00a") && !p.accepts(pointer, "a\x7fa") && !p.accepts(pointer, "a\u009fa"):
-		setKey(schema, "pattern", `^[^\x00-\x1F\x7F-\x9F]*$`)
+		setKey(schema, "pattern", "^[^"+p.rejectedControls(pointer)+`\x7F-\x9F]*$`)
 	case !p.accepts(pointer, "aéa"):
 		setKey(schema, "pattern", "^["+p.acceptedCharacters(pointer)+"]*$")
+	}
+}
+
+// rejectedControls returns the control characters below the space that a text rejects, as a regexp character class.
+func (p *prober) rejectedControls(pointer string) string {
+	switch {
+	case !p.accepts(pointer, "a\na"):
+		return `\x00-\x1F`
+	case !p.accepts(pointer, "a\t\r\na"):
+		return `\x00-\x09\x0B-\x1F`
+	default:
+		return `\x00-\x08\x0B\x0C\x0E-\x1F`
 	}
 }
 

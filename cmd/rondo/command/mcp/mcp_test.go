@@ -138,6 +138,22 @@ func TestHandOffToTeamIsConditionalAndEndsPending(t *testing.T) {
 	}
 }
 
+func TestHandOffAddsItsNoteFirstOnlyWhilePending(t *testing.T) {
+	const (
+		arguments = `{"conversation":"c1","revision":7,"note":"Wants a refund"}`
+		changed   = `{"conversation":{"id":"c1","status":"open","assignee":"ana"}}`
+		read      = "GET /v1/conversations/c1"
+		note      = "POST /v1/conversations/c1/notes"
+		handoff   = `POST /v1/conversations/c1/handoff "7"`
+	)
+	for status, want := range map[string][]string{"pending": {read, note + ` "7"`, handoff}, "open": {read, handoff, note}} {
+		_, requests := callWithResponses(t, "hand_off", arguments, `{"status":"`+status+`"}`, changed, changed)
+		if !slices.Equal(requests, want) {
+			t.Errorf("%s: got the requests %q, want %q", status, requests, want)
+		}
+	}
+}
+
 func TestListContinuesAfterAnEmptyPage(t *testing.T) {
 	text, _ := callWithResponses(t, "agents", "", `{"items":[],"next_page_token":"p2"}`, `{"items":[{"id":"ana"}],"next_page_token":"p3"}`)
 	if !strings.Contains(text, "\nana | ") || !strings.HasSuffix(text, "page_token: p3\n") {

@@ -60,9 +60,16 @@ func showAgents(c *call) {
 }
 
 // previewAssignment asks for an open conversation, because a pending one would go to the inbox's bot.
+// With --conversation, it starts from what that conversation's handoff would be routed by.
 func previewAssignment(c *call) {
-	newCustomer := cli.Doc{"address": "new-customer@example.invalid"}
-	c.show(resource.PrintPreview, "previewInbox", c.withDefaults(cli.Doc{"status": "open", "from": newCustomer}))
+	defaults := cli.Doc{"status": "open", "from": cli.Doc{"address": "new-customer@example.invalid"}}
+	if c.conversation != "" {
+		own := c.fetch("getConversation", c.args)
+		requires, _ := own["requires"].(cli.Doc)
+		delete(requires, "relaxed_seconds") // only responses have it
+		defaults["requires"], defaults["tags"], defaults["attributes"] = requires, own["tags"], own["attributes"]
+	}
+	c.show(resource.PrintPreview, "previewInbox", c.withDefaults(defaults))
 }
 
 func (c *call) listConversations(args cli.Doc) {

@@ -65,13 +65,14 @@ func allTools() []tool {
 	}, {
 		name: "agents",
 		description: "List agents with their id, presence, open conversations and teams. With agent, show what one agent holds, " +
-			"and so what must move if they are sick or leave: their conversations and the contacts that they own.",
+			"and so what must move if they are sick or leave: their conversations and the contacts that they own. " +
+			"q matches only the start of the full name; to find a surname, omit q and read the list.",
 		operations: "listAgents getAgent", inputs: "q agent page_token",
 		run: showAgents,
 	}, {
 		name: "who_is_free",
 		description: "Show which agent would get a new conversation in an inbox now, or why it would wait. Use it before you promise a " +
-			"customer a person. It changes and reserves nothing. Without from, the customer is new, and so has no owner.",
+			"customer a person. It changes and reserves nothing. An unnamed customer counts as new, and so has no owner.",
 		operations: "previewInbox openConversation", // a preview opens a conversation in a dry run
 		inputs:     "inbox! requires tags from",
 		run:        previewAssignment, suitsBot: true,

@@ -40,15 +40,31 @@ func reassignConversation(c *call) {
 	}
 }
 
-// handOffConversation adds the note first, so that the receiver has it from the start. A note does not change the revision.
+// handOffConversation adds the note of a pending conversation first, so that the receiver has it from the start. A note does
+// not change the revision. In any other status the handoff is likely to be rejected, so the note waits for its success.
 func handOffConversation(c *call) {
 	ifUnchanged := client.IfMatch(parseNumber(c.args["revision"]))
-	if c.args["note"] != nil {
-		// With this idempotency key, a handoff that is rejected and then corrected adds its note once.
-		id := fmt.Sprintf("%x", sha256.Sum256(fmt.Appendln(nil, c.caller.Actor, c.args["conversation"], c.args["revision"], c.args["note"])))
-		c.send("noteConversation", cli.Doc{"conversation": c.args["conversation"], "id": id, "text": c.args["note"]}, ifUnchanged, client.Key(id))
-		c.printLine("The note is saved.")
+	switch {
+	case c.args["note"] == nil:
+		c.handOff(ifUnchanged)
+	case c.fetch("getConversation", c.args)["status"] == "pending":
+		c.addNote(ifUnchanged)
+		c.handOff(ifUnchanged)
+	default:
+		c.handOff(ifUnchanged)
+		c.addNote()
 	}
+}
+
+// addNote uses an idempotency key with which a handoff that is rejected and then corrected adds its note once.
+func (c *call) addNote(options ...client.CallOption) {
+	id := fmt.Sprintf("%x", sha256.Sum256(fmt.Appendln(nil, c.caller.Actor, c.args["conversation"], c.args["revision"], c.args["note"])))
+	note := cli.Doc{"conversation": c.args["conversation"], "id": id, "text": c.args["note"]}
+	c.send("noteConversation", note, append(options, client.Key(id))...)
+	c.printLine("The note is saved.")
+}
+
+func (c *call) handOff(ifUnchanged client.CallOption) {
 	if c.args["team"] != nil {
 		raw, revision := c.send("transferConversation", c.args, ifUnchanged)
 		response, _ := cli.DecodeDoc(raw) // the printer reports an invalid response
