@@ -141,7 +141,7 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	}
 	staysOutOfQueue := false
 	if was.State == store.StateWaiting && now.Assignee != 0 {
-		staysOutOfQueue = tx.prepareUndoIntoQueue(c, team, d.Turn)
+		staysOutOfQueue = tx.prepareUndoIntoQueue(c, team, &d)
 	}
 	back := store.Assignment{State: was.State, Cause: was.Cause, SinceMs: was.SinceMs, Team: was.Team, ReservedFor: was.ReservedFor, Individual: was.Individual}
 	switch {
@@ -173,7 +173,7 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 
 // prepareUndoIntoQueue makes the assignee of c serve others first. It reports whether c would still return to them at once, because
 // no colleague is free and nobody else waits for them. The undo must then hold c, or it would change nothing.
-func (tx *Tx) prepareUndoIntoQueue(c *store.Conversation, team store.Team, refundsTurn bool) (returnsAtOnce bool) {
+func (tx *Tx) prepareUndoIntoQueue(c *store.Conversation, team store.Team, d *store.Decision) (returnsAtOnce bool) {
 	agent := c.Assignment.Assignee
 	if team.Removed || !tx.Has(feature.PutBackInPlace) {
 		return wouldQueueAssign(tx.State, team, *c, agent)
@@ -181,7 +181,8 @@ func (tx *Tx) prepareUndoIntoQueue(c *store.Conversation, team store.Team, refun
 	c.TakenFrom, c.IsPutBackInPlace = agent, true
 	m, isMember := tx.Members.Lookup(team.Handle, agent)
 	isCandidate := isMember && m.Verdict.IsPresent() && assigneeCriteriaOf(tx.State, team.Handle, c).allows(agent)
-	isFreed := !isOverLimit(tx.State, *c) && (refundsTurn || !tx.IsRateLimited(m))
+	isFreed := !isOverLimit(tx.State, *c) && (d.Turn || !tx.IsRateLimited(m))
+	isCandidate = isCandidate || d.Kind == store.DecidedFallback
 	return isCandidate && isFreed && wouldQueueAssign(tx.State, team, *c, agent) && !hasQueuedFor(tx.State, team, agent, 0)
 }
 

@@ -23,16 +23,24 @@ func followsSilence(s *store.State, c *store.Conversation) bool {
 	return s.Has(feature.NextRepeats) && s.SeesReplies(c)
 }
 
-func hasMoveLeft(team store.Team, e *store.Escalation) bool {
+// hasMoveLeft reports whether a `next` step may move a conversation again. Its repetition does not take the conversation from an
+// agent whom another step has named, because that agent is the end of the ladder.
+func hasMoveLeft(team store.Team, e *store.Escalation, next store.EscalationStep) bool {
 	listed, moves := 0, 0
 	for _, step := range team.Escalations {
 		if step.Do == store.EscalateNext {
 			listed++
 		}
 	}
+	hasRun := false
 	for _, done := range e.Completed {
-		if done.Team == team.Handle && done.Step.Do == store.EscalateNext && done.Outcome == store.EscalationDone {
+		hasRun = hasRun || done.Team == team.Handle && done.Step == next
+		switch {
+		case done.Team != team.Handle || done.Outcome != store.EscalationDone:
+		case done.Step.Do == store.EscalateNext:
 			moves++
+		case done.Step.Do == store.EscalateToAgent && hasRun:
+			return false
 		}
 	}
 	return moves < max(listed, maxNextMoves)

@@ -9,8 +9,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// An escalation is blocked if a step has found no colleague to take the conversation from its assignee. The step runs again
-// when one can. Two things keep that from doing harm in the morning: an assignee who has returned gets the step's time again,
+// An escalation is blocked if a step has found no colleague to take the conversation from its assignee, or if the agent whom
+// it names cannot take it from the queue. The step runs again when somebody can.
+// Two things keep that from doing harm in the morning: an assignee who has returned gets the step's time again,
 // and the team's drain limit paces the retries. Where replies are reported, the customer also keeps their place before the queue.
 
 // maxBlockedAhead limits the blocked conversations of a team that are read before each assignment. The first in queue order are.
@@ -19,12 +20,14 @@ const maxBlockedAhead = 256
 // listBlockedSteps returns the steps that have found no colleague since c was assigned, and whose condition still holds.
 func listBlockedSteps(s *store.State, c *store.Conversation) (steps []store.EscalationStep) {
 	e := c.Escalation
-	if len(e.Completed) == 0 || c.Status != store.StatusOpen || c.CurrentAssignee() == 0 {
+	isQueued := c.Assignment.State == store.StateWaiting && servesLongestWaiting(s)
+	if len(e.Completed) == 0 || c.Status != store.StatusOpen || c.CurrentAssignee() == 0 && !isQueued {
 		return nil
 	}
 	team, _ := s.Teams.GetUnlessRemoved(c.Assignment.Team)
 	for _, done := range e.Completed {
 		_, holds := done.Step.ConditionSince(c)
+		holds = holds && (!isQueued || done.Step.Do == store.EscalateToAgent) // the queue itself waits for the next member
 		if holds && hasFoundNoColleague(c, done) && slices.Contains(team.Escalations, done.Step) && s.Has(feature.EscalationRetries) {
 			steps = append(steps, done.Step)
 		}
@@ -42,6 +45,11 @@ func (tx *Tx) scheduleEscalationRetries(agent store.AgentHandle) {
 	for _, team := range listBlockedTeamsOf(tx.State, agent) {
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerEscalationRetry, Team: team})
 	}
+}
+
+// hasBlockedOverrides reports whether a blocked escalation has a rule's own policy, so that any change to an agent may unblock it.
+func hasBlockedOverrides(s *store.State) bool {
+	return s.Conversations.NamedWaits.EscalatedOverrides.Len() > 0 && servesLongestWaiting(s)
 }
 
 // scheduleRetryOf follows a change to c, such as a removed tag, that may let a colleague take it.
@@ -170,7 +178,8 @@ func (tx *Tx) firstBlockedFor(l claimant) (first match) {
 			left--
 			c := tx.Conversations.Find(place.Handle)
 			isOutOfDate := c.Handle == tx.routing || c.Handle == l.conversation.Handle
-			if isOutOfDate || !tx.SeesReplies(c) || isPaced && !takesLastSlotOf(tx.State, l, c) {
+			mayBeAnswered := c.CurrentAssignee() != 0 && !tx.SeesReplies(c)
+			if isOutOfDate || mayBeAnswered || isPaced && !takesLastSlotOf(tx.State, l, c) {
 				continue
 			}
 			if m, dueMs := tx.matchBlocked(c, l.agent); m.conversation != nil && dueMs <= tx.NowMs {
@@ -228,8 +237,8 @@ func (tx *Tx) unblockStep(c *store.Conversation, step store.EscalationStep) {
 
 func earliestRetryMs(s *store.State, c *store.Conversation, step store.EscalationStep) int64 {
 	dueMs := s.DeadlineOnClock(c, step.Clock, s.NowMs, 1) - 1 // when the step's clock runs
-	if presence := s.Agents.Find(c.Assignment.Assignee).Presence; presence.Status == rotation.StatusAvailable {
-		dueMs = max(dueMs, s.DeadlineOnClock(c, step.Clock, presence.SinceMs, step.AfterMs))
+	if assignee := s.Agents.Find(c.Assignment.Assignee); assignee != nil && assignee.Presence.Status == rotation.StatusAvailable {
+		dueMs = max(dueMs, s.DeadlineOnClock(c, step.Clock, assignee.Presence.SinceMs, step.AfterMs))
 	}
 	return dueMs
 }

@@ -160,7 +160,7 @@ func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 	}
 	if blocked && servesLongestWaiting(tx.State) {
 		c.Escalation = new(*c.Escalation)
-		c.Escalation.Seq = oldestRequestSeq(tx.State, c)
+		c.Escalation.Seq = tx.queueAssignmentIn(c, store.Team{}).QueueSeq
 	}
 	_, _, due, _ := NextEscalation(tx.State, *c)
 	e := c.Escalation

@@ -39,7 +39,7 @@ func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, e
 		if isTurn && isSameQueue && canTakeQueuedUnlessDraining(s, earlier, agent) {
 			k.report("overtaking: %s goes to %s before %s of the same queue", c.ID, s.Agents.IDOf(agent), earlier.ID)
 		}
-		k.noteOvertake(&c, &stored, earlier)
+		k.noteOvertake(&c, &stored, earlier, slices.Contains(d.Notes, store.BecameOwner))
 	}
 }
 
@@ -198,14 +198,16 @@ func (k *routingChecker) earlierConversationsFor(agent store.AgentHandle, c *sto
 	})
 }
 
-// noteOvertake notes each limit under which c, which replaces the row stored, takes a slot that earlier needs.
-func (k *routingChecker) noteOvertake(c, stored, earlier *store.Conversation) {
+// noteOvertake notes each limit under which c, which replaces the row stored, takes a slot that earlier needs. If c brings
+// an ownership, a slot that is left may rightly go to a still older customer who has just become the agent's own.
+func (k *routingChecker) noteOvertake(c, stored, earlier *store.Conversation, bringsOwnership bool) {
 	s := k.tx.State
 	needed := limitKeys(store.LoadKey{Agent: responsibleAgent(c), Team: earlier.Assignment.Team, Inbox: earlier.Inbox})
 	for _, slot := range limitKeys(c.LoadKey()) {
 		if slices.Contains(needed, slot) && !slices.Contains(limitKeys(stored.LoadKey()), slot) {
 			isLastSlot := s.OpenConversationLoad(slot)+1 == s.CapacityLimit(slot)
-			if isLastSlot || earlier.CurrentAssignee() == 0 || !isRetryPaced(s, earlier) {
+			keepsNoSlot := bringsOwnership || earlier.HasBlockedEscalation() && isRetryPaced(s, earlier)
+			if isLastSlot || !keepsNoSlot {
 				k.overtakes = append(k.overtakes, overtakingAssignment{c.ID, earlier, slot, isLastSlot})
 			}
 		}

@@ -92,10 +92,7 @@ func dueFallbackAgentOf(s *store.State, c *store.Conversation) store.AgentHandle
 	if chain.Removed || len(steps) == 0 || !hasRunAllSteps || steps[len(steps)-1].To != store.FallbackAgent {
 		return 0
 	}
-	if agent := dueNamedAgent(s, c, routeFallback, steps[len(steps)-1].Agent); !c.IsPassedOverBy(agent) {
-		return agent
-	}
-	return 0
+	return dueNamedAgent(s, c, routeFallback, steps[len(steps)-1].Agent)
 }
 
 // dueRecipientsOfBlocked returns the agents to whom a blocked step could give c now.
@@ -106,6 +103,7 @@ func dueRecipientsOfBlocked(s *store.State, c *store.Conversation) (agents []sto
 		case earliestRetryMs(s, c, step) > s.NowMs:
 		case step.Do == store.EscalateToAgent:
 			agents = append(agents, dueNamedAgent(s, c, routeEscalation, step.Agent))
+		case followsSilence(s, c) && !hasMoveLeft(*team, c.Escalation, step):
 		case !team.Rotation.ExcludesByTag(*c) && !isBlockedFromRotation(s, c):
 			for _, m := range s.MembersOf(team.Handle) {
 				isDrained := m.Draining && m.Allowance == 0
@@ -132,10 +130,11 @@ func earlierNamedWaitsFor(s *store.State, agent store.AgentHandle, position stor
 	for key := range s.Conversations.BlockedEscalations.From(store.PhaseKey{}) {
 		c := s.Conversations.Find(key.Handle)
 		agents := slices.Compact(dueRecipientsOfBlocked(s, c))
-		if !s.SeesReplies(c) || !slices.Equal(agents, []store.AgentHandle{agent}) {
+		isUnproven := c.CurrentAssignee() != 0 && !s.SeesReplies(c)
+		if isUnproven || !slices.Equal(agents, []store.AgentHandle{agent}) {
 			continue
 		}
-		if _, latest := boundsOfAge(s, c); c.QueueKeyAt(c.Priority, latest).Precedes(position) {
+		if _, latest := boundsOfAge(s, c); c.QueueKeyAt(c.Priority, cmp.Or(c.Assignment.QueueSeq, latest)).Precedes(position) {
 			earlier = append(earlier, c)
 		}
 	}

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
@@ -201,10 +200,14 @@ func (tx *Tx) migrateNamedWaits() {
 		}
 	}
 	tx.refreshQueuedOwners()
-	for _, key := range slices.Collect(tx.Conversations.BlockedEscalations.From(store.PhaseKey{})) {
-		c, _ := tx.Conversations.Get(key.Handle)
-		c.Escalation = new(*c.Escalation)
-		c.Escalation.Seq = oldestRequestSeq(tx.State, &c)
-		tx.Conversations.Put(c)
+	for key := range tx.Conversations.BlockedEscalations.From(store.PhaseKey{}) {
+		queued = append(queued, key.Handle)
 	}
+	for _, handle := range queued {
+		if c, _ := tx.Conversations.Get(handle); c.Escalation != nil && len(c.Escalation.Completed) > 0 {
+			tx.setEscalationTimer(&c)
+			tx.Conversations.Put(c)
+		}
+	}
+	tx.scheduleEscalationRetries(0)
 }

@@ -32,7 +32,7 @@ const (
 // A match is a waiting conversation, and the agent who would get it now.
 type match struct {
 	conversation *store.Conversation // nil: there is no match
-	place        store.QueueKey
+	place        store.QueueKey      // in the agent's order; see placeFor
 	agent        store.AgentHandle
 	kind         matchKind
 	turn         turnPick        // for matchByTurn
@@ -62,9 +62,6 @@ func (tx *Tx) serveInOrder(m match, trigger store.EventType) {
 	var last claimant
 	for { // ends because each match precedes the last
 		last = claimant{m.conversation, m.conversation.Assignment.Team, m.agent, m.place, m.kind == matchByTurn || last.isQueuedTurn}
-		if m.kind == matchByTurn {
-			last.place = placeFor(tx.State, m.conversation, m.agent)
-		}
 		earlier := tx.firstWaitingFor(last)
 		if earlier.conversation == nil {
 			break
@@ -133,7 +130,7 @@ func hasNamedWaits(s *store.State) bool {
 
 // matchQueued returns who would get the queued conversation c: its owner, else the member with the turn, else the fallback.
 func (tx *Tx) matchQueued(c *store.Conversation, turn turnPick) match {
-	m := match{conversation: c, place: c.QueueKey(), turn: turn}
+	m := match{conversation: c, turn: turn}
 	switch owner := queuedOwnerDecision(tx.State, c, store.QueueResumed).Assignee; {
 	case owner != 0:
 		m.agent, m.kind = owner, matchByOwner
@@ -142,6 +139,7 @@ func (tx *Tx) matchQueued(c *store.Conversation, turn turnPick) match {
 	default:
 		m.agent, m.kind = tx.awaitedFallbackAgent(c), matchByFallback
 	}
+	m.place = placeFor(tx.State, c, m.agent)
 	return m
 }
 
@@ -213,16 +211,17 @@ func (tx *Tx) firstQueuedForFallback(l claimant, named store.AgentHandle) (first
 // firstOfClass returns the first conversation of a class that precedes the claimant and is accepted, or nil.
 func (tx *Tx) firstOfClass(
 	index store.Index[store.NamedWaitKey, store.Conversation], class store.NamedWaitClass, l claimant, accepts func(*store.Conversation) bool,
-) *store.Conversation {
+) (first *store.Conversation) {
 	for key := range index.From(store.NamedWaitKey{NamedWaitClass: class}) {
 		if key.NamedWaitClass != class || !l.isBehind(key.Place) {
 			break
 		}
-		if c := tx.Conversations.Find(key.Place.Handle); c.Handle != tx.routing && accepts(c) {
-			return c
+		c := tx.Conversations.Find(key.Place.Handle)
+		if place := placeFor(tx.State, c, l.agent); c.Handle != tx.routing && l.isBehind(place) && accepts(c) {
+			first, l.place = c, place
 		}
 	}
-	return nil
+	return first
 }
 
 // mayTakeNamedWaitClass rules out a whole class by the agent's access, presence and limits, without reading its conversations.

@@ -95,6 +95,13 @@ var namedWaits = map[string]namedWait{
 		care: PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "agent", Agent: "sam"}}},
 		wait: escalateKim,
 	},
+	"escalation from the queue": {
+		care: PutTeam{Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 60, Do: "agent", Agent: "sam"}}},
+		wait: func(s waitingScene) store.ConversationID {
+			s.sendText("care", "stranger", "", nil)
+			return escalateKim(s)
+		},
+	},
 	"escalation's deputy": {wait: func(s waitingScene) store.ConversationID {
 		leaveSamAsDeputy(s)
 		steps := []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "agent", Agent: "olga"}}
@@ -138,6 +145,9 @@ func TestNewcomerDoesNotTakeTheSlotThatItsEntryFrees(t *testing.T) {
 // The invariant must see each fault that the previous feature level has.
 func TestInvariantOfQueueOrderFailsOnThePreviousLevel(t *testing.T) {
 	for name, c := range namedWaits {
+		if name == "escalation from the queue" {
+			continue // that level does not count it as blocked
+		}
 		t.Run(name, func(t *testing.T) {
 			s := newWaitingScene(t, uint32(feature.LongestWaitingFirst)-1, c.care)
 			c.wait(s)
@@ -252,6 +262,45 @@ func TestPutBackCustomerDoesNotStarveWithoutAColleague(t *testing.T) {
 			h.wantAssignee(maxID, agentID(0), store.StatusOpen)
 		})
 	}
+}
+
+func TestPutBackCustomerWaitsForAColleagueOnlySoLong(t *testing.T) {
+	h, maxID, _ := newPutBackHarness(t)
+	second := h.sendText("web", "second", "", nil)
+	putBackActions["requeue"](h, maxID)
+	h.sendText("web", "third", "", nil)
+	h.runClock(maxPassOverMs)
+	h.mustApply(CloseConversation{second})
+	h.wantAssignee(maxID, agentID(0), store.StatusOpen)
+}
+
+func TestFallbackAgentTakesTheOthersBeforeAPutBackCustomer(t *testing.T) {
+	s := newWaitingScene(t, store.MaxFeatureLevel, namedWaits["fallback"].care)
+	kim := queueKim(s)
+	lee := s.sendText("care", "lee", "", nil)
+	s.mustApply(CloseConversation{s.busy})
+	putBackActions["requeue"](s.harness, kim)
+	s.wantAssignee(lee, "sam", store.StatusOpen)
+	s.mustApply(CloseConversation{lee})
+	s.wantAssignee(kim, "sam", store.StatusOpen)
+	putBackActions["undo"](s.harness, kim)
+	s.wantUnassigned(kim, store.CauseUnassigned, "")
+}
+
+func TestRepeatedNextLeavesTheCustomerWithANamedAgent(t *testing.T) {
+	h := newHarness(t)
+	h.setUpTeam(5, store.RotationSettings{})
+	h.mustApply(PutAgent{ID: "boss", Name: "Boss"}, setAvailable(0), setAvailable(1), setAvailable(2), setAvailable(3))
+	members := []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}, {Agent: agentID(3)}}
+	steps := []EscalationSettings{
+		{When: "no_reply", AfterSeconds: 50, Do: "next"},
+		{When: "no_reply", AfterSeconds: 70, Do: "agent", Agent: "boss"},
+	}
+	h.mustApply(PutTeam{ID: "care", Name: "Care", Members: members, Escalations: steps}, formInbox("care", "care"))
+	kim := h.sendText("care", "kim", "", nil)
+	h.runClock(600_000)
+	h.wantAssignee(kim, "boss", store.StatusOpen)
+	h.wantCustomersWaiting(kim)
 }
 
 func TestUndoHoldsOnlyWhatWouldReturnAtOnce(t *testing.T) {

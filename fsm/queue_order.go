@@ -101,22 +101,25 @@ func (tx *Tx) keepsPlaceOnRequeue(c *store.Conversation) bool {
 	return isSupervisor && tx.rules.current == nil && c.IsOwedResponse() && tx.SeesReplies(c) && tx.Has(feature.PutBackInPlace)
 }
 
+// maxPassOverMs limits how long a customer who was put back waits for a colleague while younger customers go first.
+const maxPassOverMs = 10 * 60 * 1000
+
 // placeFor returns the position of the queued conversation c in the order in which an agent is served. The agent who lost c
-// would otherwise get it back in the slot that it has freed, so for them it comes last. If no colleague at work could take it,
-// it might then wait for ever, and only those who were already waiting go first.
+// would otherwise get it back in the slot that it has freed, so for them it comes last. That could be for ever. So if no
+// colleague at work could take it, or none has in time, only those who were already waiting go first.
 func placeFor(s *store.State, c *store.Conversation, agent store.AgentHandle) store.QueueKey {
 	if !c.IsPassedOverBy(agent) {
 		return c.QueueKey()
 	}
 	criteria := assigneeCriteriaOf(s, c.Assignment.Team, c)
 	isColleague := func(m store.Member) bool {
-		return m.Agent != agent && m.Verdict.IsPresent() && criteria.allows(m.Agent)
+		return m.Agent != agent && m.Verdict.IsPresent() && !s.IsRateLimited(m) && criteria.allows(m.Agent)
 	}
-	if slices.ContainsFunc(s.MembersOf(c.Assignment.Team), isColleague) {
+	putBack, _ := s.Records.At(c.LastDecision)
+	if s.NowMs-putBack.TimeMs < maxPassOverMs && slices.ContainsFunc(s.MembersOf(c.Assignment.Team), isColleague) {
 		const afterAll, priorityStep = 1 << 62, 1 << 56
 		return c.QueueKeyAt(0, afterAll-uint64(c.Priority)*priorityStep+c.Assignment.QueueSeq)
 	}
-	putBack, _ := s.Records.At(c.LastDecision)
 	return c.QueueKeyAt(c.Priority, max(putBack.Seq, c.Assignment.QueueSeq))
 }
 

@@ -89,8 +89,8 @@ func isQueuedOwner(s *store.State, agent store.AgentHandle) bool {
 	return found
 }
 
-// refreshQueuedOwnersOf follows an ownership that an assignment has brought. That cannot wait for settle, because the same unit
-// of work may give the owner a younger conversation.
+// refreshQueuedOwnersOf follows a change to a contact. An ownership that an assignment has brought cannot wait for settle, because
+// the same unit of work may give the owner a younger conversation.
 func (tx *Tx) refreshQueuedOwnersOf(change store.ContactChange) {
 	for _, handle := range waitsDependingOn(tx.State, change) {
 		if c := tx.Conversations.Find(handle); c.Assignment.State == store.StateWaiting {

@@ -43,7 +43,7 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 		tx.Members.Put(row)
 	}
 	mayHaveQuotaAgain := team.Rate.HasLimits() && !tx.IsRateLimited(row) && servesLongestWaiting(tx.State) // for a step that names them
-	if row.Verdict == rotation.Eligible || mayHaveQuotaAgain {
+	if row.Verdict == rotation.Eligible || mayHaveQuotaAgain || hasBlockedOverrides(tx.State) {
 		tx.scheduleEscalationRetries(m.Agent)
 	}
 	tx.markOfferIfStale(m.Agent)

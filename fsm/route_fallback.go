@@ -133,10 +133,8 @@ func (tx *Tx) awaitedFallbackAgent(c *store.Conversation) store.AgentHandle {
 	if !isAwaited || tx.Teams.Find(c.Assignment.Team).Rotation.ExcludesByTag(*c) || failedFallbackChecks(tx.State, c, step) != 0 {
 		return 0
 	}
-	if agent, _ := tx.agentOrDeputy(c, step.Agent); !c.IsPassedOverBy(agent) {
-		return agent
-	}
-	return 0
+	agent, _ := tx.agentOrDeputy(c, step.Agent)
+	return agent
 }
 
 // failedFallbackChecks returns what keeps the step's agent, if it has one, from taking c.

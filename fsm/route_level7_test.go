@@ -210,7 +210,9 @@ func TestMergedContactsUseOneTurn(t *testing.T) {
 
 func init() {
 	maps.Copy(laterRows, map[string]any{
-		"cursors, shared ring":   store.Cursor{Team: 1, Restriction: store.SharedRingRestriction, Balances: []store.Balance{{Agent: 2, Amount: -3}}},
+		"cursors, shared ring": store.Cursor{
+			Team: 1, Restriction: store.SharedRingRestriction, Balances: []store.Balance{{Agent: 2, Amount: -3}},
+		},
 		"members, last turn":     store.Member{Team: 1, Agent: 2, LastTurn: store.RecordID{Index: 3, N: 4}},
 		"conversations, gave up": store.Conversation{Handle: 1, ID: "c1", TakenFrom: 2},
 		"chores, within limits":  store.Job{Kind: store.JobOwner, WithinLimits: true},

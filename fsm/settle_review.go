@@ -38,6 +38,7 @@ func (tx *Tx) reviewConversations() {
 		tx.markAccountReservations()
 	}
 	for _, change := range takeAll(&tx.Changes().Contacts) {
+		tx.refreshQueuedOwnersOf(change) // before any of them is served
 		tx.markConversations(waitsDependingOn(tx.State, change)...)
 	}
 	tx.clearCommandCause()

@@ -14,6 +14,8 @@ type namedWaitIndexes struct {
 	ForOwner    Index[NamedWaitKey, Conversation] // queued, by Conversation.QueuedOwner
 	ForFallback Index[NamedWaitKey, Conversation] // queued, by the team whose fallback agent could not take them
 	Escalated   Index[QueueKey, Conversation]     // blocked escalations, by team
+
+	EscalatedOverrides Counter[TeamHandle, Conversation] // those with a policy override, for which stored verdicts do not count
 }
 
 // A NamedWaitKey is the position of a queued conversation in its class.
@@ -57,17 +59,21 @@ func newNamedWaitIndexes() namedWaitIndexes {
 			}
 			return c.QueueKeyAt(c.Priority, c.Escalation.Seq), true
 		}),
+		newCounter(func(c *Conversation) (TeamHandle, bool) {
+			return c.Assignment.Team, c.HasBlockedEscalation() && c.PolicyOverride() != PolicyOverride{}
+		}),
 	}
 }
 
 func (w namedWaitIndexes) clone() namedWaitIndexes {
-	return namedWaitIndexes{cloneIndex(w.ForOwner), cloneIndex(w.ForFallback), cloneIndex(w.Escalated)}
+	return namedWaitIndexes{cloneIndex(w.ForOwner), cloneIndex(w.ForFallback), cloneIndex(w.Escalated), cloneCounter(w.EscalatedOverrides)}
 }
 
 func (w namedWaitIndexes) reindex(old, row *Conversation) {
 	w.ForOwner.reindex(old, row)
 	w.ForFallback.reindex(old, row)
 	w.Escalated.reindex(old, row)
+	w.EscalatedOverrides.reindex(old, row)
 }
 
 // NamedWaitClasses yields the classes of the sources from first to last, inclusive, at one lookup each.

@@ -76,7 +76,7 @@ func describeNextFallback(s explainer) string {
 	if !ok || row.Assignment.State != store.StateWaiting || !s.isLatestDecision(row) {
 		return ""
 	}
-	if step, isAwaited := s.state.AwaitedFallbackStep(row.Assignment.FallbackProgress); isAwaited && !row.IsPassedOverBy(step.Agent) {
+	if step, isAwaited := s.state.AwaitedFallbackStep(row.Assignment.FallbackProgress); isAwaited {
 		return "Unless it is assigned first, it falls back to " + agentName(s.state, step.Agent) + " as soon as they can take it."
 	}
 	step, dueMs, ok := s.state.NextFallbackStep(row.Assignment.FallbackProgress)
