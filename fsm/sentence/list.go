@@ -398,7 +398,8 @@ var sentences = []CatalogEntry{
 	387: {Text: "%d is out of range; it must be from %d to %d days, or null for no time limit"},
 	388: {Text: "conversation %q was closed and has been deleted under the retention policy"},
 	389: {Text: `nothing keeps a copy of what is forgotten: say "none" if that is meant`, Unsaid: true},
-	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
+	390: {Text: "agent %q is linked to another company account; if the address now belongs to a colleague, " +
+		"correct this agent's address; only if the same person has a new account, run rondo agent identity unlink %s"},
 	391: {Text: "both an issuer and a subject are required"},
 	392: {Text: "the company account is linked to another agent; sign in again"},
 	393: {Text: "set it to true or false"},
@@ -532,7 +533,8 @@ var sentences = []CatalogEntry{
 	521: {Text: "the inbox of connector %q"},
 	522: {Text: "the admin who created token %q has been demoted, suspended or deleted; ask an admin to run rondo token rotate %s"},
 	523: {Text: "the id %q belongs to a deleted agent; choose another id or, if the same person returns, set restore (--restore)"},
-	524: {Text: "the id %q belongs to a deleted inbox, whose conversations this access list would show to more people; choose another id, or omit access to restore the inbox with its former list"},
+	524: {Text: "the id %q belongs to a deleted inbox, whose conversations this access list would show to more people; " +
+		"choose another id, or omit access to restore the inbox with its former list"},
 	525: {Text: "the identity provider does not admit agent %q; choose another agent"},
 	526: {Text: "the identity provider does not admit agent %q; have them sign in again, or run rondo agent identity dismiss %s"},
 	527: {Text: "in the scope of token %q"},

@@ -72,7 +72,7 @@ func (v *Verifier) isRefusedByOwnFallback(d *Decision, c *conversation) bool {
 		return false
 	}
 	for _, t := range v.teams {
-		if t != own && (t.config == nil || t.fallbackAgent() == own.fallbackAgent()) {
+		if t != own && t.id != "" && (t.config == nil || t.fallbackAgent() == own.fallbackAgent()) {
 			return false
 		}
 	}

@@ -253,7 +253,8 @@ func (v *Verifier) applyEvent(e *Event) {
 		v.agent(d.Agent).wrappingUp = e.Type == "agent.wrap_up_started"
 		v.markTouched(v.agent(d.Agent))
 	case "conversation.escalated": // one that finds nobody else has no decision, but has tried the holder
-		if c := v.conversations[d.Conversation]; c != nil && d.Outcome == "nobody_else" && !slices.Contains(c.tried, d.Agent) {
+		foundNobody := d.Outcome == "nobody_else" || d.Outcome == "exhausted"
+		if c := v.conversations[d.Conversation]; c != nil && foundNobody && !slices.Contains(c.tried, d.Agent) {
 			c.tried = append(c.tried, d.Agent)
 		}
 	case "turn.refunded":
