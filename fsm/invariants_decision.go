@@ -39,7 +39,9 @@ func (k *routingChecker) checkDecision(c store.Conversation, d store.Decision, e
 		if isTurn && isSameQueue && canTakeQueuedUnlessDraining(s, earlier, agent) {
 			k.report("overtaking: %s goes to %s before %s of the same queue", c.ID, s.Agents.IDOf(agent), earlier.ID)
 		}
-		k.noteOvertake(&c, &stored, earlier, slices.Contains(d.Notes, store.BecameOwner))
+		if isTurn || !mayHaveBeenDrained(s, &stored, earlier, agent) {
+			k.noteOvertake(&c, &stored, earlier)
+		}
 	}
 }
 
@@ -200,8 +202,10 @@ func (k *routingChecker) earlierConversationsFor(agent store.AgentHandle, c *sto
 
 // noteOvertake notes each limit under which c, which replaces the row stored, takes a slot that earlier needs. If c brings
 // an ownership, a slot that is left may rightly go to a still older customer who has just become the agent's own.
-func (k *routingChecker) noteOvertake(c, stored, earlier *store.Conversation, bringsOwnership bool) {
+func (k *routingChecker) noteOvertake(c, stored, earlier *store.Conversation) {
 	s := k.tx.State
+	inbox, _ := s.Inboxes.Get(c.Inbox)
+	bringsOwnership := (c.Lead || inbox.Rules.SetOwner != store.NeverSetOwner) && ownerOf(s, s.ContactOf(*c)) == 0
 	needed := limitKeys(store.LoadKey{Agent: responsibleAgent(c), Team: earlier.Assignment.Team, Inbox: earlier.Inbox})
 	for _, slot := range limitKeys(c.LoadKey()) {
 		if slices.Contains(needed, slot) && !slices.Contains(limitKeys(stored.LoadKey()), slot) {

@@ -116,6 +116,17 @@ func dueRecipientsOfBlocked(s *store.State, c *store.Conversation) (agents []sto
 	return slices.DeleteFunc(agents, func(agent store.AgentHandle) bool { return agent == 0 || agent == c.Assignment.Assignee })
 }
 
+// mayHaveBeenDrained reports whether the agent can have lacked the allowance for a blocked conversation until just now. Taking the
+// last conversation that is queued for them ends their drain limit before its decision is checked.
+func mayHaveBeenDrained(s *store.State, dequeued, blocked *store.Conversation, agent store.AgentHandle) bool {
+	isSameTeam := dequeued.Assignment.State == store.StateWaiting && dequeued.Assignment.Team == blocked.Assignment.Team
+	if !isSameTeam || blocked.CurrentAssignee() == 0 || s.Members.LookupRef(blocked.Assignment.Team, agent) == nil {
+		return false
+	}
+	team := *s.Teams.Find(blocked.Assignment.Team)
+	return team.Rotation.DrainsInBatches() && !hasQueuedFor(s, team, agent, dequeued.Handle)
+}
+
 func isRetryPaced(s *store.State, c *store.Conversation) bool {
 	return nextRetryAllowanceMs(*s.Teams.Find(c.Assignment.Team)) > s.NowMs
 }

@@ -11,8 +11,9 @@ import (
 // lists, merges and new settings.
 func TestOracleWithBotsAndOwners(t *testing.T) {
 	regressions := []uint64{
-		10093, // a conversation has a slot left, but meets a rate limit
-		30160, // an absent default assignee's rate window has passed, and its timer has not fired yet
+		53000084, // a merge gives an account an owner, who is free
+		10093,    // a conversation has a slot left, but meets a rate limit
+		30160,    // an absent default assignee's rate window has passed, and its timer has not fired yet
 	}
 	seen := featureCounts{}
 	next := map[*randomWorkload]store.RecordID{}
@@ -39,6 +40,7 @@ func TestOracleWithBotsAndOwners(t *testing.T) {
 // TestOracleWithMemberBots lets a bot take turns, so that a handoff often meets the bot's own turn.
 func TestOracleWithMemberBots(t *testing.T) {
 	regressions := []uint64{
+		52000001, // a stopped bot's customer is queued beside their owner
 		77120053, // a lap of offers ends at a member's drain limit, and the fallback agent is at capacity
 	}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {

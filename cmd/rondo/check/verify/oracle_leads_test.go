@@ -15,14 +15,16 @@ import (
 // customers to the load. It fails if the seeds no longer reach one of salesFeatures.
 func TestOracleWithLeads(t *testing.T) {
 	regressions := []uint64{
-		5,       // a message requeues a conversation whose absent assignee is still eligible
-		2077,    // the queue goes before a fallback, which ends a drain limit
-		800128,  // a lead that stays open waits behind one that needs no slot
-		1100326, // a deleted owner leaves a group while conversations wait for them
-		1100455, // a successor leaves during their wrap-up time
-		4100221, // a queue is served while a job moves its conversation from one owner to another
-		4100448, // a message is sent while the conversation is pending
-		4200154, // a held-back conversation also fails its fewer_than condition
+		52000017, // a message changes the age of a blocked escalation
+		52000029, // a queued contact is merged, and then gets another owner
+		5,        // a message requeues a conversation whose absent assignee is still eligible
+		2077,     // the queue goes before a fallback, which ends a drain limit
+		800128,   // a lead that stays open waits behind one that needs no slot
+		1100326,  // a deleted owner leaves a group while conversations wait for them
+		1100455,  // a successor leaves during their wrap-up time
+		4100221,  // a queue is served while a job moves its conversation from one owner to another
+		4100448,  // a message is sent while the conversation is pending
+		4200154,  // a held-back conversation also fails its fewer_than condition
 
 		868573349, // a transfer follows a reply, so the customer is not silent
 	}
@@ -77,6 +79,7 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 // TestOracleWithInboxLeads switches inboxes between the two ways of routing forms, and handles their leads like conversations.
 func TestOracleWithInboxLeads(t *testing.T) {
 	regressions := []uint64{
+		53000019,  // a load falls below the fewer_than of a blocked escalation
 		5043,      // a lead is reopened while its owner is absent
 		5303,      // a customer who is put back keeps their place on the way to a fallback agent
 		4200371,   // a colleague's timer gives a deputy's last slot to an earlier reservation
