@@ -35,9 +35,13 @@ func (t Ingester) recordAgentReply(ctx context.Context, c store.Connector, e con
 		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), Direction: "outbound", To: &to[0], OtherAddresses: to[1:], SentAt: sentAt(e), Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()), Automatic: e.Automatic,
 	})
-	isReceivedCopy := e.Mail != nil && e.Mail.IsCopiedToMailbox && !e.Mail.IsInSentFolder
-	if err != nil || !isReceivedCopy || out.Subject.Kind != store.ResourceConversation {
+	if err != nil || e.Mail == nil || e.Automatic || out.Subject.Kind != store.ResourceConversation {
 		return err
+	}
+	isReceivedCopy := e.Mail.IsCopiedToMailbox && !e.Mail.IsInSentFolder
+	mayBeMailing := len(e.Parties) > 1 || v.IsCompanyAddress(e.Customer.Email, store.OwnAddresses(c.Setting))
+	if mayBeMailing && !isReceivedCopy {
+		e.Branch = e.Customer.Email // otherwise everyone who answers all would join the first recipient's conversation
 	}
 	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
 	return t.linkThread(ctx, after, c, e, row) // the customer may answer the author alone, who then forwards that

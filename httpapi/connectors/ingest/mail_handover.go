@@ -131,7 +131,7 @@ func (r mailReader) interpretAgentCopy(author connectors.Person, reply connector
 		return r.inBranchOfCustomer(reply)
 	}
 	customer, found := findPerson(r.envelope.Others, func(p connectors.Person) bool { return !r.isInCompany(p) })
-	if found && r.startsThreadWith(r.contactOf(customer)) {
+	if found && (r.startsThreadWith(r.contactOf(customer)) || slices.ContainsFunc(r.envelope.Others, r.followsEmailInBranch)) {
 		reply.Customer, reply.Branch, reply.Agent = customer, "", connectors.Person{}
 		if r.mayGetAnswer(author, customer) {
 			reply.Agent = author
@@ -154,14 +154,20 @@ func (r mailReader) startsThreadWith(customer store.ContactHandle) bool {
 
 // bringsFirstAnswer reports whether the email follows one that Rondo has not seen, while nobody has row. As a reply, it would reach nobody.
 func (r mailReader) bringsFirstAnswer(row store.Conversation) bool {
+	isSeen := r.followsEmailInBranch(connectors.Person{}) || slices.ContainsFunc(r.envelope.Others, r.followsEmailInBranch)
+	return awaitsFirstAnswer(row) && row.CurrentAssignee() == 0 && !isSeen && !r.startsThreadWith(row.Contact)
+}
+
+// followsEmailInBranch reports whether In-Reply-To names an email in p's branch of a thread. The zero Person stands for the thread itself.
+func (r mailReader) followsEmailInBranch(p connectors.Person) bool {
 	answered := r.event
-	answered.Conversation.ID = r.envelope.InReplyTo
-	_, isSeen := linkedConversation(r.state, r.connector, answered)
-	return awaitsFirstAnswer(row) && !isSeen && !r.startsThreadWith(row.Contact)
+	answered.Conversation.ID, answered.Branch = r.envelope.InReplyTo, p.Email
+	_, isLinked := linkedConversation(r.state, r.connector, answered)
+	return isLinked
 }
 
 func awaitsFirstAnswer(row store.Conversation) bool {
-	return row.Direction == store.Outbound && row.Messages.InboundMs == 0 && row.CurrentAssignee() == 0
+	return row.Direction == store.Outbound && row.Messages.InboundMs == 0
 }
 
 // mayGetAnswer reports whether the author may count as the writer, who gets the customer's answer ahead of their owner.

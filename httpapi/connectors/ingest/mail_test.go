@@ -19,6 +19,12 @@ func newMailCompany(t *testing.T) *company {
 // company's domain. The field Sent puts it in the sent folder. Emails are numbered from 1, and Re names the one that it answers.
 func (c *company) mail(fields string) {
 	c.t.Helper()
+	e := c.nextMail(fields)
+	c.ingest(e, e)
+}
+
+// nextMail returns such an email. A test of links delivers it once, because the repetition would add a missing link.
+func (c *company) nextMail(fields string) connectors.Event {
 	c.sent++
 	header := fmt.Sprintf("Message-ID: <%d>\n", c.sent)
 	for field := range strings.SplitSeq(fields, "; ") {
@@ -28,8 +34,7 @@ func (c *company) mail(fields string) {
 		header += field + "\n"
 	}
 	header = strings.NewReplacer("@\n", "@acme.example\n", "@,", "@acme.example,").Replace(header)
-	e := MailboxOf(c.connector().Setting).Event(connectors.Mail{Header: []byte(header), Sent: strings.Contains(fields, "Sent:")})
-	c.ingest(e, e)
+	return MailboxOf(c.connector().Setting).Event(connectors.Mail{Header: []byte(header), Sent: strings.Contains(fields, "Sent:")})
 }
 
 const (
@@ -41,6 +46,7 @@ const (
 	toGroup      = "; Reply-To: all@groups.example"
 
 	boWritesToKim = "From: bo@; To: kim@kim.example; Cc: help@"
+	boSendsToKim  = "From: bo@; To: kim@kim.example; Sent: 1"
 	kimIsAnswered = "From: help@; To: kim@kim.example; Re: 1; Sent: 1"
 )
 
@@ -240,6 +246,93 @@ func TestAnswerToAgentsOwnEmailKeepsTheOwner(t *testing.T) {
 		if kim, _ := v.Contacts.ByID("kim"); v.Agents.IDOf(kim.Owner) != k.want {
 			t.Errorf("%+v: the owner is %q", k, v.Agents.IDOf(kim.Owner))
 		}
+	}
+}
+
+func TestOnlyAnUnseenEmailMakesAFollowUpAHandOver(t *testing.T) {
+	const toKim = "From: help@; To: kim@kim.example"
+	for name, first := range map[string]string{
+		"sent":            toKim + "; Sent: 1",
+		"sent by agent":   boSendsToKim,
+		"server's copy":   toKim,
+		"mailbox in Cc":   boWritesToKim,
+		"two recipients":  toKim + ", lou@lou.example; Sent: 1",
+		"sent as answer":  toKim + "; Sent: 1; Re: earlier",
+		"sent as forward": toKim + "; Sent: 1; References: <earlier>",
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, isClosed := range []bool{false, true} {
+				c := newMailCompany(t)
+				c.ingest(c.nextMail(first))
+				if isClosed {
+					c.closeAll()
+				}
+				c.ingest(c.nextMail(boWritesToKim + "; Re: 1"))
+				c.wantWaiting(false)
+				c.mail(boWritesToKim + "; Re: unseen; References: <1> <2> <unseen>")
+				c.wantWaiting(true)
+			}
+		})
+	}
+}
+
+func TestAnswerToSentEmailFindsItsCustomer(t *testing.T) {
+	for _, k := range []struct {
+		sent, answer string
+		want         []string
+	}{
+		{boSendsToKim, "From: bo@; To: help@; Re: unseen; References: <1> <unseen>", []string{"kim@kim.example waits"}},
+		{"From: help@; To: kim@kim.example, lou@lou.example; Sent: 1", "From: lou@lou.example; To: help@, kim@kim.example; Re: 1",
+			[]string{"kim@kim.example answered", "lou@lou.example waits"}},
+		{"From: help@; To: info@; Sent: 1", kimAsks + ", info@; Re: 1", []string{"info@acme.example answered", "kim@kim.example waits"}},
+	} {
+		c := newMailCompany(t)
+		c.ingest(c.nextMail(k.sent), c.nextMail(k.answer))
+		c.wantConversations(k.want...)
+	}
+}
+
+func (c *company) wantWaiting(want bool) {
+	c.t.Helper()
+	got := false
+	for row := range c.cluster.Latest().Conversations.All() {
+		got = got || row.IsOwedResponse()
+	}
+	if got != want {
+		c.t.Errorf("after email %d, a customer waits: %t, want %t", c.sent, got, want)
+	}
+}
+
+func TestRemindersBeyondTheLinkLimitHandNobodyOver(t *testing.T) {
+	for _, last := range []string{boWritesToKim, "From: bo@; To: help@"} {
+		c := newMailCompany(t)
+		c.mail(boWritesToKim)
+		for range 2 * fsm.MaxLinksOfConversation {
+			c.ingest(c.nextMail(fmt.Sprintf("%s; Re: %d; References: <1> <%[2]d>", boWritesToKim, c.sent)))
+			c.wantWaiting(false)
+			if _, isLinked := c.cluster.Latest().Links.ByRemoteID(c.connector().Handle, "1"); !isLinked {
+				t.Fatalf("email %d has displaced the thread's link", c.sent)
+			}
+		}
+		c.mail(last + "; Re: unseen; References: <1> <unseen>")
+		c.wantConversations("kim@kim.example waits")
+	}
+}
+
+func TestRemindersKeepAnotherConnectorsLink(t *testing.T) {
+	c := newMailCompany(t)
+	c.mail(boWritesToKim)
+	row, _ := store.First(c.cluster.Latest().Conversations.All())
+	c.apply(
+		fsm.PutConnector{ID: "other", Name: "Other", Kind: "email", Inbox: "support"},
+		fsm.LinkConversation{Connector: "other", Remote: "7", Conversation: row.ID},
+	)
+	for range 2 * fsm.MaxLinksOfConversation {
+		c.mail(boWritesToKim + "; Re: 1")
+	}
+	other, _ := c.cluster.Latest().Connectors.ByID("other")
+	if _, isLinked := c.cluster.Latest().Links.ByRemoteID(other.Handle, "7"); !isLinked {
+		t.Error("the reminders have displaced the link")
 	}
 }
 

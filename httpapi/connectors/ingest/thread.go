@@ -13,19 +13,25 @@ import (
 // mail programs refer only to the email that they answer. An outsider's email needs no link to join their open conversation.
 // In an outbound conversation, that link tells an agent's reminder from their answer to the customer's private email.
 func (t Ingester) linkThread(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
-	isFollowUp := e.Mail != nil && e.Mail.IsFollowUp && e.Mail.MessageID != ""
-	isColleaguesFollowUp := isFollowUp && (e.Traits.Has(store.TraitOwnThread) || awaitsFirstAnswer(row))
-	if err := t.linkConversation(ctx, v, c, e, row); err != nil || !isColleaguesFollowUp {
+	if err := t.linkConversation(ctx, v, c, e, row); err != nil || e.Mail == nil {
 		return err
 	}
-	e.Conversation.ID = e.Mail.MessageID
-	if _, isTaken := linkedConversation(v, c, e); isTaken {
+	own := e
+	own.Conversation.ID = e.Mail.MessageID
+	hasOwnID := own.Conversation.ID != "" && own.Conversation.ID != e.Conversation.ID
+	needsLink := awaitsFirstAnswer(row) || e.Mail.IsFollowUp && e.Traits.Has(store.TraitOwnThread)
+	if _, isTaken := linkedConversation(v, c, own); isTaken || !hasOwnID || !needsLink {
 		return nil // some senders reuse an id
 	}
-	if len(slices.Collect(v.Links.OfConversation(row.Handle)))+1 >= fsm.MaxLinksOfConversation {
-		return nil // it would displace the link of the thread's first email, to which most programs refer
+	links := slices.Collect(v.Links.OfConversation(row.Handle))
+	isShared := slices.ContainsFunc(links, func(link store.ConversationLink) bool { return link.Connector != c.Handle })
+	if len(links)+1 >= fsm.MaxLinksOfConversation && (isShared || !awaitsFirstAnswer(row)) {
+		return nil // it would displace a ticket's link, or that of the thread's first email, to which most programs refer
 	}
-	return t.linkConversation(ctx, v, c, e, row)
+	if err := t.linkConversation(ctx, v, c, own, row); err != nil {
+		return err
+	}
+	return t.linkConversation(ctx, t.View(0), c, e, row) // a reminder displaces the oldest link, which can be the thread's
 }
 
 // withThreadBranch gives an email its own branch of the thread, unless the thread's customer is one of
