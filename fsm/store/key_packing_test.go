@@ -136,6 +136,22 @@ func listReservedQueueKeys(keys []ReservedQueueKey) (listed []ReservedQueueKey) 
 	return listed
 }
 
+// listNamedWaitKeys is listReservedQueueKeys for named waits.
+func listNamedWaitKeys(keys []NamedWaitKey) (listed []NamedWaitKey) {
+	x, original := newMultiKeyIndex[struct{}](namedWaitKeys), map[NamedWaitKey]NamedWaitKey{}
+	for _, key := range keys {
+		stored := key
+		stored.Place.Team = key.Team
+		x.Add(stored)
+		original[stored] = key
+	}
+	for stored := range x.DescendAll() {
+		listed = append(listed, original[stored])
+	}
+	slices.Reverse(listed)
+	return listed
+}
+
 func compareQueueKeys(a, b QueueKey) int {
 	return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.urgency, b.urgency), cmp.Compare(a.seq, b.seq), cmp.Compare(a.Handle, b.Handle))
 }
@@ -261,6 +277,11 @@ var conversationOrders = []keyOrder{
 		b.Place.Team = a.Place.Team
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Class.Team, b.Class.Team), cmp.Compare(a.Class.Inbox, b.Class.Inbox),
 			cmp.Compare(a.Class.Cause, b.Class.Cause), compareQueueKeys(a.Place, b.Place))
+	}),
+	newKeyOrder(listNamedWaitKeys, func(a, b NamedWaitKey) int {
+		b.Place.Team = a.Place.Team
+		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox),
+			cmp.Compare(a.ReplyInbox, b.ReplyInbox), compareQueueKeys(a.Place, b.Place))
 	}),
 	indexKeyOrder(lineKeys, func(a, b QueueLineKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.replyInbox, b.replyInbox),

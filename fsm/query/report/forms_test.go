@@ -223,6 +223,7 @@ func (w *twins) compare(what string, describe func(*store.State) []string) {
 
 func describeConversations(s *store.State) (lines []string) {
 	for c := range s.Conversations.All() {
+		c.Assignment.Company = nil // it would print as an address
 		lines = append(lines, fmt.Sprint(c.ID, c.Inbox, c.Status, c.Priority, c.Assignment, c.Response, c.Messages, s.ContactOf(c).Owner))
 	}
 	return lines
