@@ -62,6 +62,15 @@ func (tx *Tx) scheduleRetryOf(c *store.Conversation) {
 	}
 }
 
+// scheduleRetriesOfContact follows the unblocking of a contact, whose conversations may take turns again.
+func (tx *Tx) scheduleRetriesOfContact(change store.ContactChange) {
+	if change.Old != nil && change.Old.Blocked {
+		for _, handle := range liveConversationsOf(tx.State, change.Old.Handle) {
+			tx.scheduleRetryOf(tx.Conversations.Find(handle))
+		}
+	}
+}
+
 // scheduleRetriesOfAssignee follows a change of presence, which decides how long a blocked step waits for its assignee.
 func (tx *Tx) scheduleRetriesOfAssignee(agent store.AgentHandle) {
 	if tx.Conversations.BlockedEscalations.Len() == 0 || !servesLongestWaiting(tx.State) {

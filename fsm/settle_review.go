@@ -40,6 +40,7 @@ func (tx *Tx) reviewConversations() {
 	for _, change := range takeAll(&tx.Changes().Contacts) {
 		tx.refreshQueuedOwnersOf(change) // before any of them is served
 		tx.markConversations(waitsDependingOn(tx.State, change)...)
+		tx.scheduleRetriesOfContact(change)
 	}
 	tx.clearCommandCause()
 	tx.settleWrittenConversations()
