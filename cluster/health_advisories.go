@@ -56,13 +56,8 @@ func (p *autopilot) pendingPromotionCheck() Check {
 		return Check{votersCheck, true, "checked by the leader"}
 	}
 	servers, nodes := p.members.replica.servers(), p.members.replica.machine.Latest().Nodes
-	if due := p.listDuePromotions(); len(due) > 0 {
-		role := "a voter"
-		if len(due) > 1 {
-			role = "voters"
-		}
-		return Check{votersCheck, false, fmt.Sprintf("waiting for %s to become %s, which takes %s of good health and links to the other voters",
-			strings.Join(due, " and "), role, p.policy.StableFor)}
+	if len(p.listDuePromotions()) > 0 {
+		return Check{votersCheck, false, describeDuePromotions(p.members.health.configuredServers(servers, nodes), p.policy, p.primarySite())}
 	}
 	for _, n := range p.gossipHints.peerMetadata() {
 		member := slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.ID })
@@ -72,6 +67,20 @@ func (p *autopilot) pendingPromotionCheck() Check {
 		}
 	}
 	return Check{votersCheck, true, "no promotion is due"}
+}
+
+// describeDuePromotions names only nodes that respond, because waiting makes no voter of the others.
+func describeDuePromotions(servers []serverStatus, p MembershipPolicy, primarySite string) string {
+	responding := filterServers(servers, func(s serverStatus) bool { return s.voter || s.silentFor == 0 })
+	due, role := votersDueForPromotion(responding, p, primarySite), "a voter"
+	switch {
+	case len(due) == 0:
+		return "a vote cannot be placed until more nodes are reachable"
+	case len(due) > 1:
+		role = "voters"
+	}
+	return fmt.Sprintf("waiting for %s to become %s, which takes %s of good health and links to the other voters",
+		strings.Join(due, " and "), role, p.StableFor)
 }
 
 // listDuePromotions returns the nodes that wait to become voters. Only the leader knows them.
@@ -98,7 +107,7 @@ func (b *healthTracker) configuredServers(servers []raft.Server, nodes store.Nod
 		list[i] = serverStatus{id: string(s.ID), voter: s.Suffrage == raft.Voter, placement: placementOf(nodes, string(s.ID), nil)}
 		if at := slices.IndexFunc(surveyed, func(known serverStatus) bool { return known.id == list[i].id }); at >= 0 {
 			list[i].readReplica = surveyed[at].readReplica
-			list[i].maxVoters = surveyed[at].maxVoters
+			list[i].maxVoters, list[i].silentFor = surveyed[at].maxVoters, surveyed[at].silentFor
 			list[i].isVoteDelayed = surveyed[at].outages > 0 // a spare votes in its place, so no fault tolerance is missing
 		}
 	}

@@ -19,7 +19,7 @@ type MembershipPolicy struct {
 	// MaxLag is the maximum replication lag of a healthy node, in entries; default 250.
 	MaxLag uint64
 
-	// MaxVoters limits the number of voters; further nodes are non-voters. The default is 5.
+	// MaxVoters limits the number of voters; further nodes are non-voters. The default is 5, or as many as already vote.
 	MaxVoters int
 
 	// RemoveDeadAfter is how long a node must be unreachable before it is removed. The default,
@@ -233,7 +233,7 @@ func openMembers(o GroupOptions, g *Group, peers *peerClient, leaderState *leade
 	memberClient := &memberClient{replica: g.replica, peers: peers, leader: leader, status: standing, members: changes}
 	g.overview.sources.checks = append(g.overview.sources.checks, auto.pendingPromotionCheck)
 	g.overview.sources.duePromotions = auto.listDuePromotions
-	g.overview.sources.maxVoters = policy.MaxVoters
+	g.overview.sources.maxVoters = o.Members.Policy.MaxVoters // without the default, which takes no vote away
 	regions := &preferredRegionMonitor{members: changes, leader: leader}
 	return &Members{self: string(o.Self.ID), memberClient: memberClient, autopilot: auto, status: standing, addresses: o.addresses, regions: regions}
 }

@@ -14,7 +14,8 @@ import (
 // The leader learns of cut links in two ways. Every node polls the voters, and reports those that did not respond. Nobody
 // but the leader polls a non-voter, so the leader has its links probed before it counts on that node.
 //
-// Invariant: a node is promoted, or a voter demoted in its favour, only in a round in which those probes succeeded.
+// Invariant: a node is promoted, or a voter demoted in its favour, only in a round in which the probes of its links to the
+// remaining voters succeeded.
 
 // A link is the direction from one node to another, by their ids.
 type link struct{ from, to string }
@@ -24,6 +25,10 @@ const linkProbeAttempts = 2
 
 func (s serverStatus) isCutFrom(other serverStatus) bool {
 	return slices.Contains(s.cannotReach, other.id) || slices.Contains(other.cannotReach, s.id)
+}
+
+func (s serverStatus) isCutFromAVoter(servers []serverStatus) bool {
+	return slices.ContainsFunc(servers, func(other serverStatus) bool { return other.voter && other.healthy && s.isCutFrom(other) })
 }
 
 // recordLinks sets cannotReach from the responses to a poll, and marks the voters that a lasting cut makes useless.
@@ -44,7 +49,7 @@ func (b *healthTracker) recordLinks(now time.Time, servers []serverStatus, respo
 		}
 		servers[i].isLongCut = now.Sub(line.connectedAt) >= b.policy.DeadVoterAfter
 	}
-	markCutVotersDead(servers, string(b.replica.self))
+	markCutVotersDead(servers, b.policy, string(b.replica.self))
 }
 
 // listFailedLinks sets cannotReach. A non-voter's link counts as cut until it has worked for StableFor, so that a flapping
@@ -63,7 +68,8 @@ func (b *healthTracker) listFailedLinks(now time.Time, servers []serverStatus) {
 }
 
 // markCutVotersDead marks one end of each lasting cut between voters as dead, so that a spare can take its vote.
-func markCutVotersDead(servers []serverStatus, leader string) {
+func markCutVotersDead(servers []serverStatus, p MembershipPolicy, leader string) {
+	hasReplacement := func(s serverStatus) bool { return len(promotableServers(withoutServer(servers, s.id), p)) > 0 }
 	for {
 		suspects := filterServers(servers, func(s serverStatus) bool { return s.voter && s.healthy && s.isLongCut && !s.dead })
 		cut := filterServers(suspects, func(s serverStatus) bool { return slices.ContainsFunc(suspects, s.isCutFrom) })
@@ -73,6 +79,7 @@ func markCutVotersDead(servers []serverStatus, leader string) {
 		worst := slices.MinFunc(cut, func(a, b serverStatus) int {
 			return cmp.Or(
 				cmp.Compare(countServers(cut, b.isCutFrom), countServers(cut, a.isCutFrom)),
+				compareTrueFirst(hasReplacement(a), hasReplacement(b)),
 				compareTrueFirst(a.id != leader, b.id != leader),
 				cmp.Compare(countServers(servers, b.sharesRegionWith), countServers(servers, a.sharesRegionWith)),
 			)

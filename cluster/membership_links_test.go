@@ -73,6 +73,47 @@ func TestOnlyALastingCutMovesAVote(t *testing.T) {
 	})
 }
 
+func TestSpareNeedsNoLinkToTheVoterThatItReplaces(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for cutOff, want := range map[string]string{"n2": "n1 n3 n4", "n3": "n1 n2 n4"} {
+		withSites(t, "a a a a", func(ctx context.Context, w *testCluster) {
+			w.moveLeaderTo(ctx, w.nodes[0])
+			w.net.Cut("n2", "n3")
+			if cutOff == "n2" {
+				w.net.Cut(cutOff, "n4")
+			} else {
+				w.net.BlockConnections(cutOff, "n4") // only a probe shows this
+			}
+			w.requireVotersWithin(ctx, 90*time.Second, want)
+			w.powerOff(w.nodes[0])
+			sleep(ctx, 5*time.Second)
+			w.mustProposeOn(ctx, w.nodes[3], openConversation("c1"))
+		})
+	}
+}
+
+func TestVotersShrinkOnlyOnRequestAndAfterTheUpgrade(t *testing.T) {
+	tier.Require(t, tier.CI)
+	withOldReleaseCluster(t, ManualUpgradeFinish, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
+		if got := w.nodes[0].group().overview.stats().Member.MaxVoters; got != 0 {
+			w.t.Errorf("a node without the setting asks for at most %d voters", got)
+		}
+		w.members.MaxVoters = 1
+		for _, n := range w.nodes {
+			upgrade(n)
+		}
+		sleep(ctx, time.Minute)
+		w.requireVotersWithin(ctx, 0, "n1 n2 n3")
+		if err := w.awaitLeader(ctx).group().Members.FinishUpgrade(ctx); err != nil {
+			w.t.Fatal(err)
+		}
+		sleep(ctx, time.Minute)
+		if got := w.voterSet(ctx).size(); got != 1 {
+			w.t.Errorf("%d nodes vote after the upgrade, want 1", got)
+		}
+	})
+}
+
 func TestFlappingLinkAttractsNoVote(t *testing.T) {
 	tier.Require(t, tier.CI)
 	withSites(t, "a a a a", func(ctx context.Context, w *testCluster) {

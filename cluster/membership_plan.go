@@ -24,7 +24,7 @@ type serverStatus struct {
 	behind      uint64            // replication lag in entries at that time
 	lastIndex   uint64            // of its log; 0: no response to this poll
 	replication ReplicationStatus // at its last response
-	maxVoters   int               // its own MembershipPolicy.MaxVoters; 0: unknown
+	maxVoters   int               // the limit that it agrees to shrink to; 0: none, or unknown
 	cannotReach []string          // see listFailedLinks
 
 	isLongCut     bool // it has been cut from a voter for MembershipPolicy.DeadVoterAfter
@@ -84,10 +84,10 @@ func checkRemoval(servers []serverStatus, id string) *MembershipError {
 	return nil
 }
 
-// promotableServers returns the non-voters that are eligible for promotion. They reach the healthy voters and each other.
-// Of two that are cut from each other, the one whose region has fewer voters is eligible.
+// promotableServers returns the non-voters that are eligible for promotion. They reach each other, and the healthy voters
+// that are not about to be replaced. Of two that are cut from each other, the one whose region has fewer voters is eligible.
 func promotableServers(servers []serverStatus, p MembershipPolicy) (ready []serverStatus) {
-	voters := filterServers(servers, func(s serverStatus) bool { return s.voter && s.healthy })
+	voters := filterServers(servers, func(s serverStatus) bool { return s.voter && s.healthy && !s.dead })
 	stable := filterServers(servers, func(s serverStatus) bool {
 		return !s.voter && !s.readReplica && s.announced && s.healthy && s.healthyFor >= p.StableFor
 	})

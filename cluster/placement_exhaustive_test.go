@@ -92,7 +92,7 @@ func (g groundTruth) observe(voters nodeSet, leader string, p MembershipPolicy) 
 		}
 		servers = append(servers, s)
 	}
-	markCutVotersDead(servers, leader)
+	markCutVotersDead(servers, p, leader)
 	return servers
 }
 

@@ -53,11 +53,15 @@ func containsServer(servers []serverStatus, id string) bool {
 	return slices.ContainsFunc(servers, func(s serverStatus) bool { return s.id == id })
 }
 
+func withoutServer(servers []serverStatus, id string) []serverStatus {
+	return filterServers(servers, func(s serverStatus) bool { return s.id != id })
+}
+
 // fewestVotersKept returns the number of voters below which only the operator takes a cluster that has so many.
 func fewestVotersKept(voters int) int { return max(largestOddUpTo(voters), min(voters, minVotersKept)) }
 
 // voterLimit returns the highest MaxVoters of any voter that is not dead, so that neither one wrong setting nor a change of
-// leader during its rollout takes votes away. A voter whose setting is unknown keeps the number as it is.
+// leader during its rollout takes votes away. A voter that reports no limit keeps the number as it is.
 func voterLimit(servers []serverStatus, p MembershipPolicy) int {
 	limit, current := p.MaxVoters, fewestVotersKept(countVoters(servers).voters)
 	for _, s := range servers {
@@ -70,7 +74,24 @@ func voterLimit(servers []serverStatus, p MembershipPolicy) int {
 
 // wantedVoters returns the servers that should vote, most wanted first. primarySite is "" unless
 // an operator has switched over.
+//
+// Invariant: each non-voter among them reaches the healthy voters among them.
 func wantedVoters(servers []serverStatus, p MembershipPolicy, primarySite, leader string) []serverStatus {
+	wanted := chooseVoters(servers, p, primarySite, leader)
+	isUnusable := func(s serverStatus) bool {
+		return !s.voter && containsServer(wanted, s.id) && s.isCutFromAVoter(wanted)
+	}
+	at := slices.IndexFunc(servers, isUnusable)
+	if at < 0 {
+		return wanted
+	}
+	servers = slices.Clone(servers)
+	servers[at].healthy = false
+	return wantedVoters(servers, p, primarySite, leader)
+}
+
+// chooseVoters may keep a dead voter for lack of spares, beside a spare that is cut from it.
+func chooseVoters(servers []serverStatus, p MembershipPolicy, primarySite, leader string) []serverStatus {
 	voters := filterServers(servers, func(s serverStatus) bool { return s.voter && !s.readReplica })
 	candidates := slices.Concat(voters, promotionCandidates(servers, p, primarySite))
 	limit := voterLimit(servers, p)
@@ -123,9 +144,13 @@ func pickVoters(candidates []serverStatus, count int, leader string, spreadOver 
 		return spreadOver == nil || hasRoom && (s.voter || !s.isVoteDelayed)
 	}
 	servesPrimary := func(s serverStatus) bool { return s.isInSite(primarySite) && (s.voter || !s.isVoteDelayed) }
+	hindersSpare := func(s serverStatus) bool {
+		return s.dead && slices.ContainsFunc(picked, func(other serverStatus) bool { return !other.voter && s.isCutFrom(other) })
+	}
 	compare := func(a, b serverStatus) int {
 		return cmp.Or(
 			compareTrueFirst(!a.dead, !b.dead),
+			compareTrueFirst(!hindersSpare(a), !hindersSpare(b)),
 			compareTrueFirst(fitsInSite(a), fitsInSite(b)),
 			compareTrueFirst(servesPrimary(a), servesPrimary(b)),
 			compareTrueFirst(a.voter, b.voter),
@@ -147,6 +172,7 @@ func pickVoters(candidates []serverStatus, count int, leader string, spreadOver 
 
 // nextVoterChange returns the non-voter to promote or the voter to demote next. It promotes before it demotes a voter that
 // works, and demotes the leader last. A dead voter goes first: with it, the quorum would depend on the new voter too.
+// The exception is a cluster with more voters than its limit, which could not grow back after that demotion.
 //
 // Invariant: a step lowers the number of tolerated failures only if the operator has asked for
 // fewer voters, by a switchover, with read_replica or with cluster.max_voters.
@@ -157,14 +183,19 @@ func nextVoterChange(servers, wanted []serverStatus, p MembershipPolicy, leader 
 	}
 	missing := filterServers(wanted, func(s serverStatus) bool { return !s.voter })
 	isOneEnough := voterLimit(servers, p) == 1
+	mustDemoteFirst := len(missing) > 0 && missing[0].isCutFromAVoter(servers)
 	surplus := filterServers(servers, func(s serverStatus) bool {
+		losesVoteForGood := s.dead && len(missing) > 0 && voterLimit(withoutServer(servers, s.id), p) < len(wanted)
+		if losesVoteForGood || mustDemoteFirst && !s.dead {
+			return false
+		}
 		mayLeaveTwo := isOneEnough || s.dead && len(missing) > 0
 		return s.voter && !containsServer(wanted, s.id) && (now.voters != minVotersKept || mayLeaveTwo) && canDemote(servers, s, isOneEnough)
 	})
 	isMidSwap := now.voters%2 == 0 && now.voters > len(wanted) && len(surplus) > 0
 	hasDeadSurplus := slices.ContainsFunc(surplus, func(s serverStatus) bool { return s.dead && s.id != leader })
 	switch {
-	case len(missing) > 0 && !isMidSwap && !hasDeadSurplus:
+	case len(missing) > 0 && !isMidSwap && !hasDeadSurplus && !mustDemoteFirst:
 		return missing[0], true
 	case len(surplus) == 0:
 		return serverStatus{}, false
@@ -182,7 +213,7 @@ func nextVoterChange(servers, wanted []serverStatus, p MembershipPolicy, leader 
 // canDemote reports whether a quorum remains without this voter. Unless one voter is enough, a cluster that tolerates a
 // failure must also still do so.
 func canDemote(servers []serverStatus, voter serverStatus, isOneEnough bool) bool {
-	after := toleranceOf(filterServers(servers, func(s serverStatus) bool { return s.id != voter.id }))
+	after := toleranceOf(withoutServer(servers, voter.id))
 	return after > 0 || after == 0 && (isOneEnough || toleranceOf(servers) <= 0)
 }
 

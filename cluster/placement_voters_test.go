@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 )
@@ -113,6 +114,10 @@ func TestLowerMaxVotersNeedsEveryVoter(t *testing.T) {
 		{"eu eu eu eu eu+ eu.", "355503", "-e +f"}, // one wrong setting does not interrupt a swap
 		{"eu eu. eu.", "500", "+b +c"},             // older releases get votes
 		{"eu eu eu eu us asia.", "333333", "+f -d -c -b"},
+		{"eu eu eu eu eu eu eu", "0000000", ""},                 // the default takes no vote away
+		{"eu eu eu eu eu eu eu+ eu. eu.", "000000000", "+h -g"}, // not even in a swap
+		{"eu eu eu eu eu+ eu.", "300000", "+f -e"},
+		{"eu eu eu eu eu eu eu", "5555555", "-g -f"},
 		{"eu eu eu", "111", "-c -b"},
 		{"eu eu eu", "110", ""},
 	} {
@@ -167,4 +172,95 @@ func TestVoterChangesConverge(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestStatusWaitsOnlyForNodesThatRespond(t *testing.T) {
+	for nodes, want := range map[string]string{
+		"eu eu.+ eu eu.+": "a vote cannot be placed",
+		"eu eu.+ eu eu.~": "waiting for d to become a voter",
+		"eu eu. eu.+":     "a vote cannot be placed",
+		"eu eu. eu.":      "waiting for b and c to become voters",
+	} {
+		servers := parseServerTopology(nodes)
+		for i, s := range servers {
+			if s.dead {
+				servers[i].dead, servers[i].silentFor = false, time.Second
+			}
+		}
+		if got := describeDuePromotions(servers, MembershipPolicy{}.withDefaults(), ""); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %q, want %q", nodes, got, want)
+		}
+	}
+}
+
+// settleWithCuts lets the planner move votes under lasting cuts, such as "bc", and checks each step. It returns the steps.
+func settleWithCuts(t *testing.T, servers []serverStatus, cuts []string, primarySite string) string {
+	t.Helper()
+	p, leader := MembershipPolicy{}.withDefaults(), "a"
+	for _, cut := range cuts {
+		servers[cut[0]-'a'].cannotReach = append(servers[cut[0]-'a'].cannotReach, cut[1:])
+	}
+	var steps []string
+	for range 3 * len(servers) {
+		for i, s := range servers {
+			servers[i].dead, servers[i].isLongCut = !s.healthy, s.voter && s.isCutFromAVoter(servers)
+		}
+		markCutVotersDead(servers, p, leader)
+		wanted, before := wantedVoters(servers, p, primarySite, leader), toleranceOf(servers)
+		next, found := nextVoterChange(servers, wanted, p, leader)
+		switch {
+		case !found:
+			return strings.Join(steps, " ")
+		case next.id == leader:
+			leader = filterServers(wanted, func(s serverStatus) bool { return s.voter })[0].id
+			steps = append(steps, ">"+leader)
+			continue
+		case next.voter:
+			steps = append(steps, "-"+next.id)
+		case next.isCutFromAVoter(servers):
+			t.Fatalf("cuts %v: after %v, %s gets a vote that it cannot use", cuts, steps, next.id)
+		default:
+			steps = append(steps, "+"+next.id)
+		}
+		servers[next.id[0]-'a'].voter = !next.voter
+		if after := toleranceOf(servers); after < before {
+			t.Fatalf("cuts %v: %v lowers the tolerance from %d to %d", cuts, steps, before, after)
+		}
+	}
+	t.Fatalf("cuts %v: the votes keep moving: %v", cuts, steps)
+	return ""
+}
+
+func TestSpareReplacesTheVoterThatItCannotReach(t *testing.T) {
+	for _, c := range []struct{ nodes, cuts, primarySite, steps string }{
+		{"eu eu eu eu.", "bc bd", "", "-b +d"},
+		{"eu eu eu eu.", "bc cd", "", "-c +d"},
+		{"eu eu eu eu.", "bc bd cd", "", ""},            // either voter that remains is out of reach
+		{"eu eu eu eu.", "bd", "", ""},                  // the voters are fine
+		{"eu eu eu eu.", "ab ad", "", ">b -a +d"},       // the leader goes first too
+		{"eu eu eu eu eu+ eu.", "bc bf", "", "-b -e"},   // three good voters tolerate as much as five with a dead one
+		{"eu eu eu eu. eu.", "bc bd be", "eu", "-b +d"}, // five voters would include b
+	} {
+		if got := settleWithCuts(t, parseServerTopology(c.nodes), strings.Fields(c.cuts), c.primarySite); got != c.steps {
+			t.Errorf("%s with the cuts %s: %q, want %q", c.nodes, c.cuts, got, c.steps)
+		}
+	}
+}
+
+func TestNoSetOfCutsCostsTolerance(t *testing.T) {
+	for _, nodes := range []string{"eu eu eu eu. eu.", "eu us asia eu. us.", "eu eu eu eu eu eu.", "eu eu eu eu eu+ eu."} {
+		var links []string
+		count := len(strings.Fields(nodes))
+		for from := range count {
+			for to := from + 1; to < count && (from > 0 || count < 6); to++ { // six nodes: the leader reaches all
+				links = append(links, string([]byte{byte('a' + from), byte('a' + to)}))
+			}
+		}
+		for _, set := range nodeSet(1<<len(links) - 1).subsets() {
+			cuts := slices.DeleteFunc(slices.Clone(links), func(l string) bool { return !set.has(slices.Index(links, l)) })
+			for _, primarySite := range []string{"", "eu"} {
+				settleWithCuts(t, parseServerTopology(nodes), cuts, primarySite)
+			}
+		}
+	}
 }

@@ -222,7 +222,9 @@ func (o *statusReporter) memberStats() memberStats {
 		more.RemovalReason += o.membership.replacement.meetings.describeWorkOfWinner()
 	}
 	more.PromotionDue = len(o.sources.duePromotions()) > 0
-	more.MaxVoters = o.sources.maxVoters
+	if o.replica.machine.applied.featureLevel.Load() >= o.self.Semantics { // a rollback would not return the votes
+		more.MaxVoters = o.sources.maxVoters
+	}
 	more.IsClone, more.Clones = o.membership.clones.cloneStatus()
 	return more
 }

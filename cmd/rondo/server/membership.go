@@ -108,7 +108,7 @@ func (c *ClusterConfig) checkMembership() (errs []error) {
 	if c.FinishUpgrade != finishAfterADay && c.FinishUpgrade != finishManually {
 		errs = append(errs, fmt.Errorf("cluster.finish_upgrade is %q: use %s or %s", c.FinishUpgrade, finishAfterADay, finishManually))
 	}
-	if c.MaxVoters < 1 || c.MaxVoters > maxVoters || c.MaxVoters%2 == 0 {
+	if c.MaxVoters != 0 && (c.MaxVoters > maxVoters || c.MaxVoters%2 != 1) {
 		errs = append(errs, fmt.Errorf("cluster.max_voters is %d: use 1, 3, 5, 7 or 9; an even number adds no fault tolerance", c.MaxVoters))
 	}
 	if c.MaxLeapDays < 0 || c.MaxLeapDays > maxLeapDays {

@@ -70,6 +70,8 @@ func TestMembershipSettings(t *testing.T) {
 	}{
 		{ClusterConfig{MaxVoters: 4, StableMs: 1}, "cluster.max_voters"},
 		{ClusterConfig{MaxVoters: 11, StableMs: 1}, "cluster.max_voters"},
+		{ClusterConfig{MaxVoters: -1, StableMs: 1}, "cluster.max_voters"},
+		{ClusterConfig{StableMs: 1, FinishUpgrade: finishManually}, ""},
 		{ClusterConfig{MaxVoters: 5}, "cluster.stable_ms"},
 		{ClusterConfig{MaxVoters: 5, StableMs: 1, RemoveDeadAfterHours: -1}, "cluster.remove_dead_after_hours"},
 		{ClusterConfig{MaxVoters: 5, StableMs: 10_000, RemoveDeadAfterHours: 24, FinishUpgrade: finishManually}, ""},

@@ -91,7 +91,7 @@ var settings = slices.Concat([]setting{
 		func(c *Config) *bool { return &c.Cluster.BootstrapAccessControl }),
 	boolSetting("cluster.wait_before_stop", "when asked to stop, keep running until the other voters are healthy; the Helm chart sets it",
 		func(c *Config) *bool { return &c.Cluster.WaitBeforeStop }),
-	intSetting("cluster.max_voters", "maximum number of voters; further nodes are non-voters", func(c *Config) *int { return &c.Cluster.MaxVoters }),
+	intSetting("cluster.max_voters", "maximum number of voters; 0 means five, or as many as already vote", func(c *Config) *int { return &c.Cluster.MaxVoters }),
 	intSetting("cluster.stable_ms", "how long a new node must be healthy before it becomes a voter", func(c *Config) *int { return &c.Cluster.StableMs }),
 	intSetting("cluster.remove_dead_after_hours", "remove a node that has been unreachable for this many hours; 0 means never", func(c *Config) *int { return &c.Cluster.RemoveDeadAfterHours }),
 	stringSetting("cluster.finish_upgrade", "when to finish a rolling upgrade, which rules out a downgrade: after_a_day or by_hand (rondo cluster finish-upgrade)", func(c *Config) *string { return &c.Cluster.FinishUpgrade }),
