@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,7 +31,9 @@ func TestPackagedNode(t *testing.T) {
 	p := startProcess(t, "rondo server", nil, rondoBinary, "server", "--config", file)
 	n := nodeClient{id: "the packaged one", url: "http://" + portAt(base, 0, 0)}
 	n.awaitReady(t)
-	n.awaitMembers(t, 1)
+	if got, err := n.getOnce("/v1/agents"); err != nil || got.status != http.StatusUnauthorized {
+		t.Errorf("a request without a token got %d (%v), want 401", got.status, err)
+	}
 	p.terminate(t)
 }
 
