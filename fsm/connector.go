@@ -207,7 +207,7 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(row.Handle)}}, nil
 }
 
-var usesOfInbox = []func(*store.State, store.InboxHandle) store.MessageList{connectorsUsingInbox, scopesUsingInbox}
+var usesOfInbox = []func(*store.State, store.InboxHandle) store.MessageList{connectorsUsingInbox}
 
 // connectorsUsingInbox lists the connectors that deliver to an inbox.
 func connectorsUsingInbox(s *store.State, inbox store.InboxHandle) (list store.MessageList) {

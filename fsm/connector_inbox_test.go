@@ -33,19 +33,6 @@ func TestInboxOfConnectorCannotBeDeleted(t *testing.T) {
 	h.mustApply(DeleteInbox{Inbox: "other"}, DeleteConnector{ID: "desk"}, DeleteInbox{Inbox: "own"}, DeleteInbox{Inbox: "mapped"})
 }
 
-func TestInboxOfTokenOrWebhookCannotBeDeleted(t *testing.T) {
-	h := newHarness(t)
-	h.mustApply(PutInbox{ID: "web", Name: "Web"}, PutInbox{ID: "other", Name: "Other"})
-	secret := NewWebhookSecret{Minted: store.EncryptedSecret{1}}
-	h.mustApply(PutToken{ID: "site", Name: "Site", Role: "connector", Inboxes: []store.InboxID{"web"}})
-	h.mustApply(PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example/hook", Inbox: "web", NewWebhookSecret: secret})
-	r := h.mustReject(DeleteInbox{Inbox: "web"})
-	if r.Reason != store.InUse || !strings.Contains(r.Error(), `token "site"`) || !strings.Contains(r.Error(), `webhook "crm"`) {
-		t.Errorf("got %v, want %s with the token and the webhook", r, store.InUse)
-	}
-	h.mustApply(DeleteInbox{Inbox: "other"}, DeleteToken{ID: "site"}, DeleteWebhook{ID: "crm"}, DeleteInbox{Inbox: "web"})
-}
-
 func TestOnlyNewTwilioConnectorsLearnNumbers(t *testing.T) {
 	h := newHarnessAt(t, feature.LearnedNumbers.Level()-1)
 	put := func(id store.ConnectorID) PutConnector {

@@ -518,7 +518,7 @@ const (
 // Level 17: time off and connectors.
 const (
 	TimeOffStays        Feature = 17 // Plans add up, and a shorter or open-ended absence leaves time off and its deputy in force.
-	ConnectorsHoldInbox Feature = 17 // An inbox that a connector, token or webhook uses cannot be deleted.
+	ConnectorsHoldInbox Feature = 17 // An inbox that a connector uses cannot be deleted.
 	LearnedNumbers      Feature = 17 // A new Twilio connector learns its account and numbers from deliveries.
 )
 
