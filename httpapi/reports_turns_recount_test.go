@@ -186,7 +186,7 @@ func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 			work[a.Agent+"/"+name] = float64(n)
 		}
 		work[a.Agent+"/share"] = a.Work.Share
-		work[a.Agent+"/difference"], work[a.Agent+"/turn_difference"] = a.Work.Difference, a.Difference // the CSV's names
+		work[a.Agent+"/difference"], work[a.Agent+"/turn_difference"] = float64(a.Work.Difference), a.Difference // the CSV's names
 		for _, lost := range a.Lost {
 			got[a.Agent+"/lost_"+lost.Reason], got[a.Agent+"/times_"+lost.Reason] = lost.Turns, float64(lost.Times)
 			exercised["all /lost_"+lost.Reason] = true
