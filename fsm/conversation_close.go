@@ -28,7 +28,7 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	tx.removeFromQueue(&row, team)
 	tx.unsnooze(&row)
 	unassign := team.UnassignOnClose && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned
-	endsWork := row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned && tx.resend == nil && !tx.closesJunk
+	endsWork := row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned && tx.resend == nil && !tx.changesJunk
 	if team.WrapUpMs > 0 && endsWork && !tx.isClosingInactive() {
 		defer tx.startWrapUp(team, row.Assignment.Assignee) // its event follows that of the close
 	}

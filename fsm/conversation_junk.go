@@ -10,7 +10,7 @@ import (
 // Junk is closed by a supervisor, or by moving its email to the junk folder. Either leaves a store.JunkMark.
 //
 // Invariant: the mark holds everything that the action has changed about the conversation and its contact, so that UndoJunk can
-// restore it.
+// restore it. Only the start of the customer's wait stays in Conversation.Response.
 
 // MaxJunkRefunds is how many turns one action refunds to an agent. A flood of spam has cost everyone alike, and refunding all
 // of it would suspend the rotation for weeks.
@@ -100,10 +100,15 @@ func (tx *Tx) newJunkMark(c *store.Conversation) store.JunkMark {
 
 // closeAsJunk closes c, unless it is closed, and stores its mark.
 func (tx *Tx) closeAsJunk(c store.Conversation, mark store.JunkMark) {
-	tx.closesJunk = true
+	tx.changesJunk = true
 	tx.closeAsSideEffect(c)
-	tx.closesJunk = false
-	mark.ClosedMs = tx.Conversations.Find(c.Handle).ClosedMs
+	tx.changesJunk = false
+	closed, _ := tx.Conversations.Get(c.Handle)
+	if c.Response.IsWaiting() && closed.Response.StartPending && tx.Has(feature.JunkUndoRestores) {
+		closed.Response.SinceMs, closed.Response.EndedMs = c.Response.SinceMs, closed.ClosedMs // for resumeJunkWait
+		tx.Conversations.Put(closed)
+	}
+	mark.ClosedMs = closed.ClosedMs
 	tx.putJunkMark(c.Handle, &mark)
 }
 
@@ -245,6 +250,11 @@ func rejectReopeningJunk(s *store.State, c store.Conversation) error {
 
 // reopenJunk reopens c for the person who had it, whatever their presence and limits. Without one, c is routed.
 func (tx *Tx) reopenJunk(c *store.Conversation, mark store.JunkMark) {
+	tx.changesJunk = true
+	defer func() { tx.changesJunk = false }()
+	if tx.isRestoringJunk(c) {
+		resumeJunkWait(c)
+	}
 	if team, exists := tx.Teams.GetUnlessRemoved(c.Assignment.Team); exists && !team.AutoAssignOff && mark.QueueSeq != 0 {
 		c.Status, c.ClosedMs = store.StatusOpen, 0
 		place := store.Assignment{SinceMs: mark.SinceMs, Team: team.Handle, QueueSeq: mark.QueueSeq}
@@ -264,6 +274,20 @@ func (tx *Tx) reopenJunk(c *store.Conversation, mark store.JunkMark) {
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: at.Team, Assignee: assignee, Individual: at.Individual}
 	d := store.Decision{Kind: store.DecidedManual, Trigger: store.ConversationReopened, PreviousAssignee: at.Assignee}
 	tx.setAssignment(c, next, d, store.ConversationReopened)
+}
+
+// isRestoringJunk reports whether an undo is reopening c with the wait that it had.
+func (tx *Tx) isRestoringJunk(c *store.Conversation) bool {
+	return tx.changesJunk && c.Handle == tx.subject && tx.Has(feature.JunkUndoRestores)
+}
+
+// resumeJunkWait continues the wait that closing c has ended. The record of the reopening sets its deadline.
+func resumeJunkWait(c *store.Conversation) {
+	r := &c.Response
+	isUnanswered := r.StartPending || r.Breached && c.IsOwedResponse()
+	if isUnanswered && r.EndedMs == c.ClosedMs {
+		r.StartPending, r.EndedMs = false, 0
+	}
 }
 
 // cancelRefund reverts refundTurn. If the credit has been used, the agent keeps what it brought, and both conversations count.

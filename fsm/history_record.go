@@ -90,6 +90,10 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	switch rec.Event {
 	case store.ConversationOpened:
 		rec.Tags = c.Tags
+	case store.ConversationReopened:
+		if tx.isRestoringJunk(c) {
+			rec.FromMs = tx.MessageHints.OfConversation(c.Handle).Junk.ClosedMs
+		}
 	case store.TurnRefunded:
 		if turn, _ := tx.Records.ByID(rec.Refunds); turn.Decision != nil {
 			rec.Team, rec.Routing.Refunded = turn.Team, turn.Decision.Restriction // c may be in another team by now

@@ -53,14 +53,14 @@ func (tx *Tx) trackWait(c *store.Conversation) {
 	sinceMs := w.SinceMs
 	if continues {
 		sinceMs = earlier.SinceMs
-	} else if !waited {
+	} else if !waited && !tx.isRestoringJunk(c) {
 		sinceMs = tx.NowMs
 	}
 	if sinceMs != w.SinceMs {
 		c.SetWaitStart(sinceMs)
 		w.SinceMs = sinceMs
 	}
-	if w.SinceMs < tx.NowMs && w.WaitClass != earlier.WaitClass {
+	if waited && w.SinceMs < tx.NowMs && w.WaitClass != earlier.WaitClass {
 		tx.moveAlertState(w, earlier.WaitClass, continues)
 	}
 	mayBeHandedOff := assignee != nil && assignee.FirstMessageMs != 0 // even if the wait began before the bot had c

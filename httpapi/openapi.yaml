@@ -14884,7 +14884,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/ConversationChange'
               example:
-                reason: Assigned to mallory.
+                reason: Marked as not junk. Returned to mallory.
                 conversation:
                   id: c1
                   inbox: sms
@@ -46672,7 +46672,7 @@ components:
           type: string
           format: date-time
           nullable: true
-          description: When a planned presence begins, or a turn that counts towards a rate limit again was taken.
+          description: When a planned presence begins, a turn that counts again was taken, or undone junk was closed.
         until:
           type: string
           format: date-time
@@ -57640,7 +57640,7 @@ components:
           type: object
           allOf:
             - $ref: '#/components/schemas/StoryJunk'
-          description: On the entry that closed a conversation that is marked as junk, what else the mark has changed. Omitted otherwise.
+          description: On the entry that marked the conversation as junk, what else the mark has changed. Omitted otherwise.
     Stranger:
       type: object
       description: A client that calls without a token.

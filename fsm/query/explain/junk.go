@@ -13,3 +13,24 @@ func DescribeJunk(state *store.State, mark store.JunkMark) string {
 	}
 	return text
 }
+
+// RecordedJunkMark returns what the command of rec has done to the contact. The stored mark is gone after an undo.
+func RecordedJunkMark(state *store.State, rec store.Record) (mark store.JunkMark) {
+	contact := store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(rec.Contact)}
+	after, _ := state.Revisions.CurrentAt(contact, rec.Seq)
+	before, isKept := state.Revisions.CurrentAt(contact, rec.Seq-1)
+	if !isKept {
+		return mark
+	}
+	was, _ := store.DecodeRevisionRow[store.Contact](before)
+	now, _ := store.DecodeRevisionRow[store.Contact](after)
+	if now.Owner == 0 {
+		mark.Owner = was.Owner
+	}
+	mark.HasBlocked = now.Blocked && !was.Blocked
+	return mark
+}
+
+func (s explainer) undoesJunk() bool {
+	return s.rec.Event == store.ConversationReopened && s.rec.FromMs != 0
+}

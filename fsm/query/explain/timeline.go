@@ -67,6 +67,8 @@ func (s explainer) briefEvent(event store.EventType) (string, bool) {
 		return "Received in " + inboxName(s) + ".", true
 	case event == store.ConversationOpened:
 		return "Opened in " + inboxName(s) + s.byActorSuffix() + ".", true
+	case event == store.ConversationReopened && s.undoesJunk():
+		return "Marked as not junk" + s.byActorSuffix() + ".", true
 	case event == store.ConversationReopened:
 		return "Reopened " + describeReopening(s) + ".", true
 	case event == store.ConversationReturned:
@@ -109,6 +111,9 @@ func (s *explainer) briefOutcome() string {
 	case "claim":
 		return "Claimed by " + s.labelAgent(s.chosenAgent()) + claimActorText(*s)
 	case "manual":
+		if s.undoesJunk() {
+			return "Marked as not junk" + s.byActorSuffix() + ". Returned to " + s.labelAgent(s.chosenAgent())
+		}
 		return s.describeAssigneeChange() + s.byActorSuffix()
 	case "transfer":
 		if s.rec.Team == 0 {

@@ -106,6 +106,8 @@ func (s explainer) occasionVariant() string {
 	event := s.decision.Trigger
 	isMessage := event == store.MessageSent || event == store.MessageReceived
 	switch {
+	case s.undoesJunk():
+		return "not_junk"
 	case event == store.ConversationOpened && s.isLead():
 		return "lead"
 	case (event == store.ConversationOpened || event == store.ConversationReopened) && s.rec.MessageID != "":
@@ -218,6 +220,8 @@ func (s explainer) addDecisionFacts(facts factSet) {
 		method = "team_removed"
 		earlier, _ := s.previousDecision()
 		facts.add("earlier_team", teamAtSeq(s.state, earlier.Team, earlier.Seq).Name)
+	case method == "manual" && s.undoesJunk():
+		method = "not_junk"
 	case method == "claim" && claimActorText(s) != "":
 		method = "claim_requested"
 	}

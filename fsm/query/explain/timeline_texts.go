@@ -14,7 +14,8 @@ var briefEvents = map[store.EventType]string{
 	store.MessageSent:           "Message sent",
 	store.LeadWorked:            "Lead worked",
 	store.TurnRefunded:          "Turn refunded",
-	store.CreditCancelled:       "Refund cancelled",
+	store.CreditCancelled:       "Not junk: refund cancelled",
+	store.DecisionUndone:        "Last decision undone",
 }
 
 // briefKinds holds the text that follows "Assigned to Ann", keyed by kind of decision.

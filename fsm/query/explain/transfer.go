@@ -54,6 +54,8 @@ func (s explainer) triggerTemplate() string {
 	switch {
 	case s.isLead() && s.decision.Trigger == store.ConversationOpened:
 		return "{Actor} asked {team} to assign an owner to a contact ({conversation})."
+	case s.decision.Trigger == store.DecisionUndone:
+		return "{Actor} undid the last decision on {conversation}."
 	case s.startsNewOfferRound():
 		return "A new round of offers started for {conversation}."
 	case changed && s.decision.Kind == store.DecidedOwner:
@@ -107,9 +109,9 @@ func explainUnassignment(s explainer) string {
 
 func explainUndo(s explainer) string {
 	if s.decision.Assignee == 0 {
-		return "{Actor} undid decision {undone} on {conversation}. {cause}"
+		return "{Actor} undid the last decision on {conversation}. {cause}"
 	}
-	return "{Actor} undid decision {undone} on {conversation}, which is assigned to {assignee} again."
+	return "{Actor} undid the last decision on {conversation}, which is assigned to {assignee} again."
 }
 
 // actorReasonSentence returns the reason that the actor gave, as a sentence with a leading space.

@@ -48,7 +48,9 @@ const atOnceMs = 60_000
 
 // An agentAction is one Action in the history.
 type agentAction struct {
-	ms int64
+	ms           int64
+	seq          uint64
+	conversation store.ConversationHandle
 	inboxTeam
 	agent  store.AgentHandle
 	action Action
@@ -66,7 +68,11 @@ type agentActionLog struct {
 }
 
 func (l *agentActionLog) addRecord(s *store.State, rec *store.Record) {
-	one, d := agentAction{ms: rec.TimeMs, inboxTeam: sourceOf(rec)}, rec.Decision
+	one, d := agentAction{ms: rec.TimeMs, seq: rec.Seq, conversation: rec.Conversation, inboxTeam: sourceOf(rec)}, rec.Decision
+	if !rec.Undoes.IsZero() {
+		undone, _ := s.Records.ByID(rec.Undoes)
+		l.removeMove(&undone)
+	}
 	if rec.TimeMs >= l.recentMs+atOnceMs {
 		l.recent, l.earlier, l.recentMs = map[store.ConversationHandle]agentAction{}, l.recent, rec.TimeMs
 	}
@@ -88,12 +94,23 @@ func (l *agentActionLog) addRecord(s *store.State, rec *store.Record) {
 	}
 }
 
+// removeMove removes the claim or reassignment that led to an undone decision.
+func (l *agentActionLog) removeMove(undone *store.Record) {
+	for i := len(l.list) - 1; i >= 0 && undone.Seq != 0 && l.list[i].seq >= undone.Seq; i-- {
+		one := l.list[i]
+		isMove := one.action == ActionClaimed || one.action == ActionReassigned
+		if isMove && one.seq == undone.Seq && one.conversation == undone.Conversation {
+			l.list = slices.Delete(l.list, i, i+1)
+		}
+	}
+}
+
 // actionOf returns what rec says that the agent did. The assignments that follow from a command have
 // its actor too, but are not the actor's doing.
 func (l *agentActionLog) actionOf(rec *store.Record, agent store.AgentHandle) (Action, bool) {
 	d := rec.Decision
 	switch {
-	case agent == 0:
+	case agent == 0, undoesJunk(rec):
 		return 0, false
 	case rec.Event == store.OfferDeclined, rec.Event == store.OfferTimedOut:
 		return ActionDeclined, true

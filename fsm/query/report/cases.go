@@ -204,6 +204,8 @@ func (l *supportCaseLog) addRecord(rec *store.Record, staff agentDirectory) {
 	case rec.Event == store.ConversationIsClosed:
 		l.closeCase(c, number, rec, staff)
 		return
+	case undoesJunk(rec) && c.isClosed():
+		l.resumeCase(c, number)
 	case rec.Event == store.ConversationReopened && c.isClosed():
 		c.editRare().closedMs = c.resolved.toMs
 		c.resolved.toMs, c.assignee, c.assigneeMs = 0, 0, rec.TimeMs
@@ -343,6 +345,23 @@ func (l *supportCaseLog) closeCase(c *supportCase, number rowNumber, rec *store.
 	}
 	if wait := l.detachLaterWait(c); wait != nil {
 		wait.abandoned = true
+	}
+}
+
+func undoesJunk(rec *store.Record) bool {
+	return rec.Event == store.ConversationReopened && rec.FromMs != 0
+}
+
+// resumeCase reverts closeCase, so that the open waits keep their start.
+func (l *supportCaseLog) resumeCase(c *supportCase, number rowNumber) {
+	c.resolved.toMs = 0
+	for i := len(l.laterWaits) - 1; i >= 0 && c.replied.hasEnded() && l.laterWaits[i].fromMs >= c.replied.toMs; i-- {
+		if wait := &l.laterWaits[i]; wait.number == number {
+			if wait.abandoned {
+				wait.abandoned, c.laterWait = false, l.laterWaitsDeleted+rowNumber(i+1)
+			}
+			return
+		}
 	}
 }
 

@@ -106,6 +106,13 @@ func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDi
 		l.statuses.add(rec)
 		return
 	}
+	isUndo := rec.Event == store.DecisionUndone
+	if mayUndoJunk := rec.Event == store.ConversationReopened && rec.MessageID == ""; isUndo || mayUndoJunk {
+		full, _ := s.Records.ByID(rec.ID) // a partial record does not say what it undoes
+		whole := *rec
+		whole.Undoes, whole.FromMs = full.Undoes, full.FromMs
+		rec = &whole
+	}
 	l.addVisits(s, rec)
 	l.actions.addRecord(s, rec)
 	if rec.Event == store.OfferWithdrawn {

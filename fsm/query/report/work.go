@@ -48,6 +48,7 @@ type move struct {
 	strategy uint8 // a rule's strategy; see store.PolicyOverride
 	stays    bool  // the agent had it already, and it counts only in AsAccountOwner
 	reopens  bool  // it was closed, so its last assignee had finished it
+	retracts bool  // it undoes the move that gave the conversation to its last assignee
 }
 
 func (m move) timeMs() int64 { return m.ms }
@@ -73,6 +74,10 @@ func (l *EventLedger) addMove(s *store.State, rec *store.Record) {
 	}
 	if reversesTransfer(s, rec) {
 		one.kind = store.DecidedUndo
+	}
+	if !rec.Undoes.IsZero() {
+		undone, _ := s.Records.ByID(rec.Undoes)
+		one.retracts = undone.Decision != nil && undone.Decision.Assignee != undone.Decision.PreviousAssignee
 	}
 	one.reopens = !one.stays && reopensClosed(s, rec)
 	if d.Cause == store.CauseRule && !one.reopens {
@@ -178,7 +183,13 @@ func (t *turnCounter) countWork(moves []move, period Period, totals agentTotals)
 			w.undoMove(held, one.conversation, passedOn[one.conversation])
 			continue
 		}
+		latest := held[one.conversation].received
+		isRetracted := one.retracts && !one.stays && !undone[one.conversation] && latest != nil && latest.isDirect()
 		delete(undone, one.conversation)
+		if isRetracted { // nobody had it before, as with a claim
+			undone[one.conversation] = one.agent == 0
+			w.undoMove(held, one.conversation, nil)
+		}
 		delete(passedOn, one.conversation)
 		switch previous, isHeld := held[one.conversation]; {
 		case one.stays:

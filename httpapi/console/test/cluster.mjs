@@ -211,6 +211,12 @@ export async function openPage(browser, address, { as, countsRequests, ...settin
   if (servesOtherConsole) await context.route("**/console/*", serveFromDist);
   const page = await context.newPage();
   page.pageErrors = [];
+  // The console asks before unsaved work is left. A test answers no by setting `staysOnPage`.
+  page.questions = [];
+  context.on("dialog", (dialog) => {
+    page.questions.push(dialog.message());
+    (page.staysOnPage ? dialog.dismiss() : dialog.accept()).catch(() => {}); // the page may have been closed
+  });
   page.on("pageerror", (error) => page.pageErrors.push(String(error)));
   page.on("console", (message) => {
     if (/Content Security Policy|TrustedHTML/.test(message.text())) page.pageErrors.push(message.text());

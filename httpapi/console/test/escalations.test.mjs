@@ -1,7 +1,7 @@
 // A team's escalations: the sentences that set them, and the notification that they send.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { callApi, openPage, sendCustomerMessage, startBrowser, startNodes } from "./cluster.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNodes } from "./cluster.mjs";
 import { createDesk, fillDuration, openSection, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNodes("--nodes", "1")).nodes;
@@ -32,6 +32,57 @@ test("a sentence sets a move and a notification, and keeps the steps that it can
   await saveChanges(page);
   assert.deepEqual(await readSteps(id), [first]);
   assert.deepEqual(page.pageErrors, []);
+});
+
+test("the save bar names only the changed step, and stays small on a phone", async () => {
+  const escalations = [90, 900, 1200].map((after_seconds) => ({ when: "no_reply", after_seconds, do: "next", only_first: true }));
+  const id = await createDesk(node, "Bar", ["Bea"], { team: { escalations } });
+  const page = await open(`teams/${id}`, { viewport: { width: 390, height: 800 } });
+  await openSection(page, "Reply target");
+  const action = page.getByRole("combobox", { name: "Action", exact: true }).last();
+  await action.focus();
+  await action.selectOption("supervisors");
+  const lines = page.locator(".save .change-lines li");
+  await eventually(() => lines.count(), 2);
+  assert.match((await lines.allTextContents()).join("\n"), /^Escalation added: .*20\smin.*\nEscalation removed: .*20\smin.*$/);
+  const [bar, field] = [await page.locator(".save").boundingBox(), await action.boundingBox()];
+  assert.ok(bar.height <= 200, `the bar is ${bar.height} px high`);
+  assert.ok(field.y + field.height <= bar.y, "the bar covers the field");
+});
+
+for (const [locale, heading, add, question] of [
+  ["en-GB", "Reply target", "Add escalation", /not saved/],
+  ["de-DE", "Antwortziel", "Eskalation hinzufügen", /nicht gespeichert/],
+])
+  test(`leaving an unsaved escalation asks first, and keeps the draft (${locale})`, async () => {
+    const id = await createDesk(node, `Leave${locale.slice(0, 2)}`, [`Lea${locale.slice(0, 2)}`]);
+    const page = await open(`teams/${id}`, { locale });
+    const overview = page.locator("nav a[href='#/now']").first();
+    await page.getByRole("heading", { name: heading }).click();
+    await page.getByRole("button", { name: add }).click();
+    page.staysOnPage = true;
+    await overview.click();
+    await eventually(() => page.questions.length, 1);
+    assert.match(page.questions[0], question);
+    await eventually(() => page.evaluate(() => location.hash), `#/teams/${id}`);
+
+    page.staysOnPage = false;
+    await page.goto(`${node.url}/#/teams/${id}/history`); // the same form
+    await overview.click();
+    await page.locator(".left-draft a").click();
+    await page.getByRole("button", { name: /^(Discard|Verwerfen)$/ }).click();
+    await overview.click();
+    await page.locator(".form").waitFor({ state: "detached" });
+    assert.equal(page.questions.length, 2);
+  });
+
+test("leaving the preview of an import asks first", async () => {
+  const page = await open("import/agents");
+  const file = { name: "people.csv", mimeType: "text/csv", buffer: Buffer.from("name,email\nNew One,new@example.com\n") };
+  await page.getByLabel("Choose an Excel or CSV file").setInputFiles(file);
+  await page.locator(".import .part .button.main").waitFor();
+  await page.locator("h1 a").click();
+  await eventually(() => page.questions.length, 1);
 });
 
 test("the supervisor's notification says what happened, and who has the customer now", async () => {

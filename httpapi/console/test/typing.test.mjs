@@ -57,7 +57,6 @@ test("a fraction or an emptied number blocks Save, even in a closed section, and
   await page.getByLabel("Name", { exact: true }).fill("Renamed");
   await assertBlocked(page, "Capacity per agent: Enter a whole number of at least 1.");
   assert.ok(await capacity.isVisible(), "Save opens the section");
-  page.on("dialog", (dialog) => dialog.accept());
   await page.reload();
   assert.equal(await capacity.inputValue(), "");
 

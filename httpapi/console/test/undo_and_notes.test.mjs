@@ -61,7 +61,7 @@ testEverywhere("junk is undone in bulk with its quota, and can be found and reco
   await page.locator("thead [type=checkbox]").check();
   await button(page.locator(".bulk-bar"), /^(Junk|Spam)$/).click();
   await button(page, /^(Close as junk|Als Spam schließen)$/).click();
-  await page.locator(".bulk .button.main").click();
+  await page.locator(".bulk .button.main").dblclick();
   await button(page.locator(".bulk"), /^(Undo|Rückgängig)$/).click();
   await page.getByRole("heading", { name: /Not junk|Kein Spam/ }).waitFor();
   await page.getByText(/^(Changed|Geändert): 4$/).waitFor();
@@ -86,6 +86,10 @@ testEverywhere("junk is undone in bulk with its quota, and can be found and reco
   const entry = page.locator(".story").getByText(/(Marked as junk|Als Spam markiert)\..*Ida.*(owner|Betreuer).*(blocked|blockiert)/);
   await entry.scrollIntoViewIfNeeded();
   await photograph("timeline");
+  await api("DELETE", `/conversations/${leads[0].id}/junk`);
+  const undone = page.locator(".story").getByText(/Marked as not junk|Spam-Markierung.* aufgehoben/);
+  await eventually(() => undone.count(), 2);
+  assert.equal(await entry.count(), 1);
 });
 
 testEverywhere("transfer takes a typed note along, and an agent can undo it until it is opened", async ({ id, open, photograph }) => {

@@ -1,8 +1,6 @@
 package conversations
 
 import (
-	"slices"
-
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
@@ -77,16 +75,32 @@ type junkEntryView struct {
 	Blocked      bool    `json:"blocked"`       // Whether the action has blocked the contact.
 }
 
-// addJunkToTimeline describes the junk mark of c in the entry that closed it. The entries are newest first.
-func addJunkToTimeline(v *store.State, c store.Conversation, entries []timelineEntryView) {
-	mark := v.MessageHints.OfConversation(c.Handle).Junk
-	at := slices.IndexFunc(entries, func(entry timelineEntryView) bool {
-		return mark != nil && entry.atMs == mark.ClosedMs && entry.Event == store.ConversationIsClosed.String()
-	})
-	if at < 0 {
-		return
+// addJunkToTimeline describes each marking of c as junk in its newest entry. The records and their entries are newest first.
+func addJunkToTimeline(v *store.State, c store.Conversation, records []store.Record, entries []timelineEntryView) {
+	stored := v.MessageHints.OfConversation(c.Handle).Junk
+	var describedSeq uint64
+	for i, rec := range records {
+		// A conversation that was closed already, and has no turn to refund, gets no event.
+		closesStored := stored != nil && rec.TimeMs == stored.ClosedMs && rec.Event == store.ConversationIsClosed
+		if rec.Seq == describedSeq || !closesStored && !marksJunk(v, rec) {
+			continue
+		}
+		mark := explain.RecordedJunkMark(v, rec)
+		if stored != nil {
+			mark = *stored // it includes what marking the conversation again has added
+		}
+		stored, describedSeq = nil, rec.Seq
+		entries[i].Junk = &junkEntryView{RemovedOwner: render.AgentIDOrNull(v, mark.Owner), Blocked: mark.HasBlocked}
+		entries[i].Sentence += " " + explain.DescribeJunk(v, mark)
 	}
-	entry := &entries[at]
-	entry.Junk = &junkEntryView{RemovedOwner: render.AgentIDOrNull(v, mark.Owner), Blocked: mark.HasBlocked}
-	entry.Sentence += " " + explain.DescribeJunk(v, *mark)
+}
+
+// marksJunk reports whether rec is the close or the refund of a conversation that was marked as junk.
+func marksJunk(v *store.State, rec store.Record) bool {
+	if rec.Event != store.ConversationIsClosed && rec.Event != store.TurnRefunded {
+		return false
+	}
+	first, _ := store.First(v.Records.OfItem(rec.ID.Index, rec.Seq))
+	command := fsm.Kind(first.Command).Name()
+	return first.Conversation == rec.Conversation && (command == "junk.mark" || command == "junk.follow_folder")
 }

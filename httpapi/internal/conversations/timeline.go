@@ -62,7 +62,7 @@ type timelineEntryView struct {
 	MissedRules []missedRuleView `json:"missed_rules,omitempty"`
 	// `sentence` without the rules that did not match, for a client that shows `missed_rules` itself. Omitted like that field.
 	SentenceWithoutMisses string `json:"sentence_without_misses,omitempty"`
-	// On the entry that closed a conversation that is marked as junk, what else the mark has changed. Omitted otherwise.
+	// On the entry that marked the conversation as junk, what else the mark has changed. Omitted otherwise.
 	Junk *junkEntryView `json:"junk,omitempty"`
 }
 
@@ -98,15 +98,17 @@ func wantsPlainText(c *rest.Request) (bool, error) {
 func viewTimeline(v *store.State, by fsm.Caller, row store.Conversation) TimelineView {
 	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: v.IsHistoryTruncated(row)}
 	timeline.BotNote = v.BotNoteOf(row)
+	var records []store.Record
 	for rec := range v.ConversationHistory(row) {
 		if len(timeline.Moments) == maxTimelineEntries {
 			timeline.Truncated = true
 			break
 		}
+		records = append(records, rec)
 		visible := by.VisibleRecord(v, rec)
 		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, visible, findVisibleMisses(v, by, row, visible)))
 	}
-	addJunkToTimeline(v, row, timeline.Moments)
+	addJunkToTimeline(v, row, records, timeline.Moments)
 	slices.Reverse(timeline.Moments)
 	return timeline
 }

@@ -68,7 +68,7 @@ type EventResources struct {
 type EventDetails struct {
 	Tags      []string  `json:"tags"`       // The tags that were added or removed, or that a conversation was opened with.
 	Refunds   *string   `json:"refunds"`    // The id of the decision whose turn was refunded.
-	From      Timestamp `json:"from"`       // When a planned presence begins, or a turn that counts towards a rate limit again was taken.
+	From      Timestamp `json:"from"`       // When a planned presence begins, a turn that counts again was taken, or undone junk was closed.
 	Until     Timestamp `json:"until"`      // When a current or planned presence or a wrap-up time ends, or a refund expires.
 	PlannedBy *string   `json:"planned_by"` // The actor who planned the presence that now begins.
 	Merged    *string   `json:"merged"`     // In `contact.merged`, the id of the contact that was merged into this one.

@@ -85,8 +85,10 @@ export function SaveBar<F extends object>({
   const [scope, setScope] = useState<HTMLElement | null>(null);
   useLayoutEffect(() => setScope(anchor.current?.parentElement ?? null));
   const blockers = findBlockers(scope);
-  // The bar appears while the user types, and must not cover the field.
-  useLayoutEffect(() => scope?.querySelector("input[type=text]:focus")?.scrollIntoView({ block: "nearest" }), [scope]);
+  // The bar appears or grows while the user types, and must not cover the field.
+  useLayoutEffect(() => {
+    scope?.querySelector(":is(input[type=text], select):focus")?.scrollIntoView({ block: "nearest" });
+  }, [scope, blockers.length]);
   const save = async () => {
     if (focusBlocker(scope)) return;
     setRequested(missingInput);
@@ -125,7 +127,7 @@ export function SaveBar<F extends object>({
     <section ref={anchor} class="save" aria-label={t.setup.unsaved} onMouseDown={keepFocus}>
       <div class="grow">
         <b>{t.setup.unsaved}</b>
-        <ul class="change-lines" tabIndex={lines.length > 4 ? 0 : undefined}>
+        <ul class="change-lines" tabIndex={lines.length > 3 || lines.join("").length > 80 ? 0 : undefined}>
           {lines.map((line) => (
             <li key={line}>{line}</li>
           ))}

@@ -1,6 +1,7 @@
 import { signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import { Refusal } from "../../client/rondo";
+import { useLeaveGuard } from "../shell/route";
 import { t } from "../texts";
 import { applyEdits, type DraftEdits, type FieldMergers, formKeys, withoutSecrets } from "./edits";
 import { formatError, getFieldErrors } from "./errors";
@@ -116,6 +117,7 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
   const changed = formKeys(current).filter((key) => !isEqual(form[key], current[key]));
 
   useLeftDraftNotice(subject, Reflect.get(current, "name"));
+  useLeaveGuard(() => changes.peek() !== undefined, subject.split("/")[1]);
 
   // Another user made the same change, so there is nothing left to save.
   const done = changes.value !== undefined && !changed.length;

@@ -1,10 +1,33 @@
 import { computed, signal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
+import { t } from "../texts";
 
 const hash = signal(location.hash);
+
+/** Each function reports whether going to the URL in the address bar would leave unsaved work behind. */
+const leaveGuards = new Set<() => boolean>();
+
 addEventListener("hashchange", () => {
-  hash.value = location.hash;
+  const leavesWork = [...leaveGuards].some((guard) => guard());
+  if (leavesWork && !confirm(t.entry.confirmLeave)) history.pushState(null, "", hash.value);
+  else hash.value = location.hash;
 });
+
+/** Returns what a page's URLs share: the screen if the URL names the resource, whose tabs are one page, and otherwise the path. */
+function pageOf(url: string, id: string): string {
+  const parts = url.split(/[/?&=]/);
+  const namesResource = parts.includes(id) || parts.includes(encodeURIComponent(id));
+  return id && namesResource ? `${parts[1]} ${id}` : url.replace(/\?.*/, "");
+}
+
+/** Asks before the user leaves the page while it has unsaved work. `id` is that of the resource that the page edits. */
+export function useLeaveGuard(isUnsaved: () => boolean, id = ""): void {
+  useLayoutEffect(() => {
+    const guard = () => isUnsaved() && pageOf(hash.value, id) !== pageOf(location.hash, id);
+    leaveGuards.add(guard);
+    return () => void leaveGuards.delete(guard);
+  });
+}
 
 /** The route segments after #/, such as ["now", "sales"]. */
 export const route = computed(() =>

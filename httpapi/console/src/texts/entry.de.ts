@@ -20,6 +20,7 @@ export const entry: Texts["entry"] = {
   add: "Hinzufügen …",
   shiftHours: "Schichtzeit",
   dayNotAdded: "Dieser Tag steht noch nicht im Zeitplan. Klicken Sie auf „{button}“, oder leeren Sie das Datum.",
+  confirmLeave: "Ihre Änderungen sind nicht gespeichert und gelten noch nicht. Möchten Sie die Seite trotzdem verlassen?",
   unsavedElsewhere: "Ihre Änderungen an {name} sind noch nicht gespeichert.",
   review: "Änderungen prüfen",
   none: "Keine Angabe",

@@ -20,6 +20,7 @@ export const entry = {
   add: "Add…",
   shiftHours: "Shift hours",
   dayNotAdded: "This day is not in the schedule yet. Click “{button}”, or clear the date.",
+  confirmLeave: "Your changes are not saved, and are not in effect yet. Leave this page anyway?",
   unsavedElsewhere: "Your changes to {name} are not saved yet.",
   review: "Review them",
   none: "None",

@@ -80,6 +80,8 @@ export const settingsPage: Texts["settingsPage"] = {
       hint: "Das gilt für zugewiesene Konversationen während der Geschäftszeiten. Antwortet auch der Kollege nicht, wird die Konversation erneut weitergegeben, insgesamt höchstens dreimal.",
       add: "Eskalation hinzufügen",
       remove: "Entfernen: {sentence}",
+      added: "Eskalation hinzugefügt: {sentence}",
+      removed: "Eskalation entfernt: {sentence}",
       sentence: "Wenn innerhalb von {time} niemand antwortet, {action}",
       time: "Zeit ohne Antwort",
       action: "Aktion",

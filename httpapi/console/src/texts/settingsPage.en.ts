@@ -80,6 +80,8 @@ export const settingsPage = {
       hint: "For assigned conversations, during office hours. If the colleague is silent too, it moves on, up to three times in all.",
       add: "Add escalation",
       remove: "Remove: {sentence}",
+      added: "Escalation added: {sentence}",
+      removed: "Escalation removed: {sentence}",
       sentence: "If nobody replies within {time}, {action}",
       time: "Time without a reply",
       action: "Action",

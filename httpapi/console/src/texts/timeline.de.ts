@@ -15,6 +15,7 @@ const occasions: Labels = {
   "conversation.opened:lead": "Lead erstellt[ von {by}].",
   "conversation.reopened": "Wieder geöffnet[ von {by}].",
   "conversation.reopened:message": "Durch eine Nachricht wieder geöffnet.",
+  "conversation.reopened:not_junk": "Spam-Markierung[ von {by}] aufgehoben.",
   "conversation.reopened:timer": "Nach Ablauf der Zurückstellung wieder geöffnet.",
   "conversation.returned": "Der Bearbeiter ist nicht mehr verfügbar.",
   "conversation.assigned": "Zuweisung geändert[ von {by}].",
@@ -103,7 +104,7 @@ const occasions: Labels = {
   "shift.began": "Eine Schicht hat begonnen.",
   "shift.ended": "Eine Schicht ist zu Ende.",
   "turn.refunded": "Zuweisung[ von {by}] erstattet. Sie zählt in der Rotation nicht.",
-  "turn.credit_cancelled": "Erstattung oder Gutschrift[ von {by}] aufgehoben.",
+  "turn.credit_cancelled": "Kein Spam: Die Erstattung wurde[ von {by}] aufgehoben.",
 };
 
 /** The words for the values of some facts. */
@@ -209,6 +210,7 @@ export const timelineEntries = {
     "offer accepted": "Angebot angenommen",
     claim_requested: "übernommen[ auf Anforderung von {by}], außer der Reihe",
     manual: "manuell[ von {by}] zugewiesen, außer der Reihe",
+    not_junk: "Spam-Markierung[ von {by}] aufgehoben, wie zuvor zugewiesen",
     transfer: "[von {by} ][an {team} ]weitergeleitet",
     team_removed: "[von {by} ]aus dem Team[ {earlier_team}] entfernt",
     requeue: "[von {by} ]zurück in die Warteschlange[ von {team}] gestellt",

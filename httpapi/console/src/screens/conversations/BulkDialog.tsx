@@ -29,17 +29,19 @@ interface Progress {
 function useBulkAction({ action, selection, filter }: Props) {
   const [progress, setProgress] = useState<Progress>({ phase: "confirming", total: selection.rows.length, results: [] });
   const update = (change: Partial<Progress>) => setProgress((before) => ({ ...before, ...change }));
-  const stop = useMemo(() => new AbortController(), []);
-  const selectRows = async () => {
+  const latestRun = useRef<AbortController>(undefined);
+  const selectRows = async (stop: AbortController) => {
     if (selection.all) update({ phase: "collecting", total: 0 });
     const matches = selection.all ? await fetchAllMatches(filter, stop.signal, (total) => update({ total })) : selection.rows;
     return matches.filter((row) => selection.has(row.id));
   };
   const run = async (chosen: BulkAction, given?: Conversation[]) => {
+    const stop = new AbortController();
+    latestRun.current = stop;
     const warn = (event: Event) => event.preventDefault();
     addEventListener("beforeunload", warn);
     try {
-      const rows = given ?? (await selectRows());
+      const rows = given ?? (await selectRows(stop));
       let results: BulkResult[] = [];
       update({ phase: "running", total: rows.length, results, isUndo: chosen !== action });
       await runBulkAction(chosen, rows, stop.signal, (more) => {
@@ -53,11 +55,17 @@ function useBulkAction({ action, selection, filter }: Props) {
     removeEventListener("beforeunload", warn);
     update({ phase: "finished" });
   };
-  useEffect(() => () => stop.abort(), []);
+  const stop = () => latestRun.current?.abort();
+  useEffect(() => stop, []);
   const changed = progress.results.filter(({ outcome }) => outcome === "changed").map(({ row, after }) => after ?? row);
-  const reverse = !progress.isUndo && !stop.signal.aborted && changed.length > 0 && action.undo;
+  const reverse = !progress.isUndo && changed.length > 0 && action.undo;
   const undo = reverse && (() => run(reverse, changed));
-  return { ...progress, start: () => run(action), undo, stop: () => stop.abort() };
+  return { ...progress, start: () => run(action), undo, stop };
+}
+
+/** The buttons change with the phase, so the second click of a double click would hit another one, such as Stop. */
+function ignoreSecondClick(event: MouseEvent): void {
+  if (event.detail > 1) event.stopPropagation();
 }
 
 /** Confirms a bulk action, shows its progress, and then the result of each row. Rows that failed stay selected. */
@@ -89,7 +97,7 @@ export function BulkDialog(props: Props) {
       </p>
       {busy && <progress aria-labelledby="bulk-title" {...(phase === "running" && { max: total, value: results.length })} />}
       {phase === "finished" && results.length > 0 && <BulkResults results={results} />}
-      <div class="row">
+      <div class="row" onClickCapture={ignoreSecondClick}>
         <button ref={dismiss} type="button" class={phase === "finished" ? "button main" : "button"} onClick={cancel}>
           {busy ? texts.stop : phase === "finished" ? texts.done : t.lists.cancel}
         </button>

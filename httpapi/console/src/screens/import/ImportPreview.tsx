@@ -1,6 +1,7 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { ImportRequest, ImportRow, ImportPreview as Preview } from "../../../client/rondo";
 import { CsvExportButton } from "../../components/CsvExportButton";
+import { useLeaveGuard } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ImportSettings } from "./ImportSettings";
 import { fetchPreview, type ImportKind, importRows } from "./requests";
@@ -62,6 +63,7 @@ export function ImportPreview({ kind, request, listUrl, onChange, onRead, onUnre
     removeEventListener("beforeunload", warn);
   };
   const total = plan.filter((row) => row.request || row.written_with).length;
+  useLeaveGuard(() => phase === "importing" || (phase === "ready" && total > 0));
   const imported = phase === "imported";
   const labels = imported ? texts.results : texts.outcomes;
   const summary = outcomes.flatMap((outcome) => {

@@ -1,5 +1,6 @@
 import { EditableTitle } from "../../components/EditableTitle";
 import { storedDraft } from "../../data/textDraft";
+import { useLeaveGuard } from "../../shell/route";
 import { t } from "../../texts";
 import { type RuleForm, toRuleBody } from "./body";
 import { useRuleValidation } from "./findings";
@@ -30,6 +31,7 @@ const formByAnswer = (): RuleForm => ({
 /** Creates a rule in the editor. With `byAnswer`, it lacks only a question, a value and a team. */
 export function BlankRule({ byAnswer }: { byAnswer: boolean }) {
   const [draft, storeDraft] = storedDraft<RuleForm>(byAnswer ? "new rule by answer" : "new rule");
+  useLeaveGuard(() => draft.peek() !== undefined);
   const form = draft.value ?? (byAnswer ? formByAnswer() : blankForm());
   const change = (part: Partial<RuleForm>) => storeDraft({ ...form, ...part });
   const body = toRuleBody(form);

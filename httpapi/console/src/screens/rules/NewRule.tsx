@@ -3,6 +3,7 @@ import { EditableTitle } from "../../components/EditableTitle";
 import { SettingRow } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { storedDraft } from "../../data/textDraft";
+import { useLeaveGuard } from "../../shell/route";
 import { t } from "../../texts";
 import { type Body, templateToRuleBody } from "./body";
 import { FindingText, useRuleValidation } from "./findings";
@@ -30,6 +31,7 @@ interface TemplateForm {
  */
 export function NewRule({ template }: { template: Template }) {
   const [draft, storeDraft] = storedDraft<TemplateForm>(`new rule from ${template.name}`);
+  useLeaveGuard(() => draft.peek() !== undefined);
   const form = draft.value ?? { name: templateTitle(template), values: initialValues(template) };
   const { name, values, event, own } = form;
   const update = (part: Partial<TemplateForm>) => storeDraft({ ...form, ...part });

@@ -9,7 +9,7 @@ import { describeAgentLimits, describeFallback } from "../../components/settings
 import { agentName } from "../../data/directory";
 import { teamLabels } from "../../data/settingsLayout";
 import { withEarlierShares } from "../../data/shares";
-import { t } from "../../texts";
+import { interpolate, t } from "../../texts";
 import { formatExactDuration } from "../../texts/times";
 import { describeSentence, type Step, toSentences } from "./escalationSentences";
 import { sharesOf, type TeamForm, toForm } from "./form";
@@ -64,11 +64,24 @@ function describeMemberChanges(was: TeamForm, is: TeamForm): string[] {
   ];
 }
 
+/** Names the steps that were added or removed. Steps that only differ in their order are reported as changed. */
+function describeEscalationChanges(label: string, from: Step[], to: Step[]): string[] {
+  const texts = t.settingsPage.team.escalation;
+  const describe = (text: string, steps: Step[], others: Step[]) => {
+    const known = toSentences(others).map(describeSentence);
+    const sentences = toSentences(steps).map(describeSentence);
+    return sentences.filter((sentence) => !known.includes(sentence)).map((sentence) => interpolate(text, { sentence }));
+  };
+  const lines = [...describe(texts.added, to, from), ...describe(texts.removed, from, to)];
+  return lines.length ? lines : [describeChange(label, "", "")];
+}
+
 /** Describes how a setting changed, for the save bar and for History. */
 export function describeTeamChanges(field: keyof TeamForm, from: TeamForm, to: TeamForm): string[] {
   const labels: Record<string, string> = teamLabels();
   const label = labels[field] ?? field;
   if (field === "members") return describeMemberChanges(from, to);
+  if (field === "escalations") return describeEscalationChanges(label, from[field], to[field]);
   if (field === "supervisors") return describeParticipantChanges(label, from.supervisors, to.supervisors);
   if (field === "individual_capacities") return describeAgentLimits(label, from[field], to[field]);
   if (field === "service_level") return describeTargetChanges(from[field], to[field]);
