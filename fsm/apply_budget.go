@@ -21,8 +21,8 @@ const (
 
 // A visitBudget is what an entry has spent on the members of large teams.
 type visitBudget struct {
-	spent         int
-	withheldSteps int
+	spent         int16 // at most visitsPerEntry; both are small, to keep a Tx in its size class
+	withheldSteps int16
 }
 
 func (b visitBudget) isExhausted() bool { return b.spent >= visitsPerEntry }
@@ -36,9 +36,9 @@ func (tx *Tx) chargeVisits(team store.Team, visits int) {
 	if !isLargeTeam(tx.State, team) {
 		return
 	}
-	tx.visits.spent += visits
+	tx.visits.spent = int16(min(int(tx.visits.spent)+visits, visitsPerEntry))
 	if tx.visits.isExhausted() {
-		tx.visits.withheldSteps += tx.steps
+		tx.visits.withheldSteps += int16(tx.steps)
 		tx.steps = 0
 	}
 }
@@ -66,7 +66,7 @@ func (tx *Tx) resumeQueuesAfterPause() {
 		return
 	}
 	for team, found := tx.Queues.Unserved.Next(0); ; team, found = tx.Queues.Unserved.Next(team + 1) {
-		tx.steps += tx.visits.withheldSteps
+		tx.steps += int(tx.visits.withheldSteps)
 		tx.visits.withheldSteps = 0
 		if !found || tx.steps == 0 {
 			return

@@ -16,7 +16,6 @@ import (
 type reviewMarks struct {
 	conversations    []store.ConversationHandle
 	classes          []store.ReservedQueueKey // where the review of each marked class starts
-	reviewedRows     int                      // of those classes, in this entry
 	heldInboxes      []heldInbox
 	accountsRevision uint64 // of the account settings that were last reviewed
 }

@@ -47,13 +47,13 @@ func (tx *Tx) reviewMarkedClasses() {
 
 // spendReview pays for reading one reservation. It returns false if that would take one of keptSteps.
 func (tx *Tx) spendReview(keptSteps int) bool {
-	if rows := tx.review.reviewedRows; rows >= freeReviewsPerEntry && rows%reviewsPerStep == 0 {
+	if rows := tx.reviewedRows; rows >= freeReviewsPerEntry && rows%reviewsPerStep == 0 {
 		if tx.steps <= keptSteps {
 			return false
 		}
 		tx.spendBudgetStep()
 	}
-	tx.review.reviewedRows++
+	tx.reviewedRows++
 	return true
 }
 

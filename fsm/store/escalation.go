@@ -236,3 +236,32 @@ func (n *noticeBuilder) notifyEscalation() {
 		n.notifySupervisors(n.rec.Team, NoticeEscalated, &inbox)
 	}
 }
+
+// EscalationReasons lists the results of EscalationReason.
+var EscalationReasons = []string{"queued", "unaccepted", "unanswered", "colleagues_silent", "no_recipient"}
+
+// EscalationReason says why a conversation.escalated has notified supervisors.
+func (s *State) EscalationReason(rec Record) string {
+	step, isKnown := s.RecordedEscalationStep(rec)
+	switch {
+	case rec.Outcome == EscalationExhausted.String(), rec.Outcome == EscalationNobodyElse.String():
+		return "colleagues_silent"
+	case rec.Outcome != EscalationDone.String():
+		return "no_recipient"
+	case isKnown && step.When == WhenWaiting:
+		return "queued"
+	case step.When == WhenNoAcceptance:
+		return "unaccepted"
+	default:
+		return "unanswered"
+	}
+}
+
+// RecordedEscalationStep returns the escalation step that a record refers to.
+func (s *State) RecordedEscalationStep(rec Record) (EscalationStep, bool) {
+	list := s.TeamAtSeq(rec.Team, rec.Seq).Escalations
+	if i := int(rec.Escalation) - 1; i >= 0 && i < len(list) {
+		return list[i], true
+	}
+	return EscalationStep{}, false
+}

@@ -280,3 +280,20 @@ func (s *State) WeightsAtRevision(team Team, at Revision) map[AgentHandle]uint32
 	}
 	return weights
 }
+
+// TeamAtSeq returns a team as it was configured when item seq was applied.
+func (s *State) TeamAtSeq(h TeamHandle, seq uint64) Team {
+	now, _ := s.Teams.Get(h)
+	if now.Revision <= seq { // unchanged since then, which saves decoding a revision for each response
+		return now
+	}
+	kept, ok := s.Revisions.CurrentAt(ResourceRef{Kind: ResourceTeam, Handle: uint64(h)}, seq)
+	if !ok {
+		return now
+	}
+	then, err := DecodeRevisionRow[Team](kept)
+	if err != nil {
+		return now // encoded by a newer version
+	}
+	return then
+}

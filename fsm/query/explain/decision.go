@@ -34,24 +34,7 @@ func Preview(state *store.State, rec store.Record) string {
 }
 
 func newExplainer(state *store.State, rec store.Record) explainer {
-	return explainer{state: state, rec: rec, decision: rec.Decision, team: teamAtSeq(state, rec.Team, rec.Seq)}
-}
-
-// teamAtSeq returns a team as it was configured when item seq was applied.
-func teamAtSeq(state *store.State, h store.TeamHandle, seq uint64) store.Team {
-	now, _ := state.Teams.Get(h)
-	if now.Revision <= seq { // unchanged since then, which saves decoding a revision for each response
-		return now
-	}
-	kept, ok := state.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(h)}, seq)
-	if !ok {
-		return now
-	}
-	then, err := store.DecodeRevisionRow[store.Team](kept)
-	if err != nil {
-		return now // encoded by a newer version
-	}
-	return then
+	return explainer{state: state, rec: rec, decision: rec.Decision, team: state.TeamAtSeq(rec.Team, rec.Seq)}
 }
 
 // fullExplanation returns the full explanation: the trigger, the rules, the outcome and any notes.

@@ -1,10 +1,6 @@
 package explain
 
-import (
-	"fmt"
-
-	"github.com/rondohq/rondo/fsm/store"
-)
+import "fmt"
 
 // escalationTriggerTexts describes each escalation condition, keyed by its API name. A duration follows.
 var escalationTriggerTexts = map[string]string{
@@ -40,7 +36,7 @@ var escalationFailureTexts = map[string]string{
 
 // describeEscalation describes an escalation step, using the team's settings at the time.
 func describeEscalation(s explainer) string {
-	step, ok := s.recordedEscalationStep()
+	step, ok := s.state.RecordedEscalationStep(s.rec)
 	if !ok {
 		return s.expandTemplate("Escalated.")
 	}
@@ -53,35 +49,6 @@ func describeEscalation(s explainer) string {
 		return phrase + " had no effect: " + why + "."
 	}
 	return phrase + ": " + steps[step.Do.String()] + "."
-}
-
-// EscalationReasons lists the results of EscalationReason.
-var EscalationReasons = []string{"queued", "unaccepted", "unanswered", "colleagues_silent", "no_recipient"}
-
-// EscalationReason says why a conversation.escalated has notified supervisors.
-func EscalationReason(state *store.State, rec store.Record) string {
-	step, isKnown := explainer{state: state, rec: rec}.recordedEscalationStep()
-	switch {
-	case rec.Outcome == store.EscalationExhausted.String(), rec.Outcome == store.EscalationNobodyElse.String():
-		return "colleagues_silent"
-	case rec.Outcome != store.EscalationDone.String():
-		return "no_recipient"
-	case isKnown && step.When == store.WhenWaiting:
-		return "queued"
-	case step.When == store.WhenNoAcceptance:
-		return "unaccepted"
-	default:
-		return "unanswered"
-	}
-}
-
-// recordedEscalationStep returns the escalation step that the record refers to.
-func (s explainer) recordedEscalationStep() (store.EscalationStep, bool) {
-	list := teamAtSeq(s.state, s.rec.Team, s.rec.Seq).Escalations
-	if i := int(s.rec.Escalation) - 1; i >= 0 && i < len(list) {
-		return list[i], true
-	}
-	return store.EscalationStep{}, false
 }
 
 // explainEscalatedAssignment explains an assignment made by an escalation, through the rotation or to a named

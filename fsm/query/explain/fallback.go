@@ -34,7 +34,7 @@ func (s explainer) recordedFallbackStep(number int) (store.Team, store.FallbackS
 	inbox, _ := s.state.Inboxes.Get(s.rec.Inbox)
 	before, _ := s.previousDecision()
 	for _, handle := range []store.TeamHandle{before.Team, s.rec.Team, inbox.Team} {
-		team := teamAtSeq(s.state, handle, s.rec.Seq)
+		team := s.state.TeamAtSeq(handle, s.rec.Seq)
 		if steps := team.Rotation.Steps(); handle != 0 && number < len(steps) && s.stepLeadsToDecision(steps[number]) {
 			return team, steps[number], true
 		}

@@ -190,7 +190,7 @@ func (s explainer) storedRuleName(id store.RuleID) string {
 }
 
 func (s explainer) addEscalationFacts(facts factSet) {
-	step, isKept := s.recordedEscalationStep()
+	step, isKept := s.state.RecordedEscalationStep(s.rec)
 	if !isKept {
 		return
 	}
@@ -219,7 +219,7 @@ func (s explainer) addDecisionFacts(facts factSet) {
 	case method == "transfer" && s.rec.Team == 0:
 		method = "team_removed"
 		earlier, _ := s.previousDecision()
-		facts.add("earlier_team", teamAtSeq(s.state, earlier.Team, earlier.Seq).Name)
+		facts.add("earlier_team", s.state.TeamAtSeq(earlier.Team, earlier.Seq).Name)
 	case method == "manual" && s.undoesJunk():
 		method = "not_junk"
 	case method == "claim" && claimActorText(s) != "":

@@ -185,5 +185,5 @@ func (s explainer) describePreviousState(named bool) string {
 // previousTeamName names the team of the previous decision.
 func previousTeamName(s explainer) string {
 	earlier, _ := s.previousDecision()
-	return teamName(explainer{rec: earlier, team: teamAtSeq(s.state, earlier.Team, earlier.Seq), usesIDs: s.usesIDs})
+	return teamName(explainer{rec: earlier, team: s.state.TeamAtSeq(earlier.Team, earlier.Seq), usesIDs: s.usesIDs})
 }

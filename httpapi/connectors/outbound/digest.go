@@ -11,7 +11,6 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
-	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -50,7 +49,7 @@ type translation struct {
 	test, open, unnamed string
 	summary             string // with the name of the absent assignee
 
-	escalations                 map[string]string // by explain.EscalationReason
+	escalations                 map[string]string // by State.EscalationReason
 	heldBy, offeredTo, withNone string            // who has an escalated conversation; the first two with a name
 
 	arrived, timeLayout string    // with a weekday and a time
@@ -184,7 +183,7 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 		l.text = fmt.Sprintf(w.summary, sanitizeName(assignee.Name))
 	}
 	if n.Kind == store.NoticeEscalated {
-		l.text = cmp.Or(w.escalations[explain.EscalationReason(view, *n.rec)], l.text)
+		l.text = cmp.Or(w.escalations[view.EscalationReason(*n.rec)], l.text)
 	}
 	team, hasTeam := view.Teams.Get(n.rec.Team)
 	switch {

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -38,7 +37,7 @@ func TestEscalationSaysWhatHappenedAndWhoHasTheCustomer(t *testing.T) {
 		}
 	}
 	for language, w := range translations {
-		for _, reason := range explain.EscalationReasons {
+		for _, reason := range store.EscalationReasons {
 			if w.escalations[reason] == "" {
 				t.Errorf("%s has no text for %s", language, reason)
 			}

@@ -14,7 +14,6 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/query/effect"
-	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/query/usage"
 	"github.com/rondohq/rondo/fsm/simulate"
@@ -141,7 +140,7 @@ var fieldEnums = map[string][]string{
 	"render.nextEscalationView.do":                   enumValues(store.EscalationAction.String),
 	"render.nextEscalationView.when":                 enumValues(store.EscalationTrigger.String),
 	"render.NotifiedAgentView.kind":                  store.NoticeKindNames(),
-	"teams.notifiedEscalationView.reason":            explain.EscalationReasons,
+	"teams.notifiedEscalationView.reason":            store.EscalationReasons,
 	"teams.NotificationView.kind":                    store.NoticeKindNames(),
 	"render.OfferView.state":                         fsm.OfferEndNames(),
 	"operator.operationView.outcome":                 {rest.OutcomeCommitted, rest.OutcomeRejected, operator.OutcomePending},

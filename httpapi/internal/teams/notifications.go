@@ -10,7 +10,6 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/feature"
-	"github.com/rondohq/rondo/fsm/query/explain"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -190,7 +189,7 @@ func viewNotification(v *store.State, by fsm.Caller, row store.Notification) Not
 		view.WaitReasons, view.Unstaffed = rec.WaitReasons.Names(), rec.Unstaffed
 		if row.Kind == store.NoticeEscalated && view.Conversation != nil {
 			view.Escalation = &notifiedEscalationView{
-				Reason:    explain.EscalationReason(v, rec),
+				Reason:    v.EscalationReason(rec),
 				Assignee:  render.AgentIDOrNull(v, c.CurrentAssignee()),
 				OfferedTo: render.AgentIDOrNull(v, c.Assignment.Offered),
 			}
