@@ -96,6 +96,6 @@ test("the supervisor's notification says what happened, and who has the customer
 
 test("the gallery of rules does not offer Prompt transfer", async () => {
   const page = await open("rules/new/templates");
-  await page.getByText("Next shift").waitFor();
+  await page.getByRole("link", { name: "Next shift" }).waitFor();
   assert.equal(await page.getByText(/prompt transfer/i).count(), 0);
 });

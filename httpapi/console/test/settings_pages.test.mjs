@@ -170,7 +170,7 @@ test("half as many takes one step, and a new member gets the commonest weight", 
   await page.keyboard.press("Escape");
   await saveChanges(page);
   await api("PUT", `/teams/${id}/members/eve`, {});
-  assert.equal(await readWeights(id), "ana=2,ben=2,cho=1,dev=2,eve=1");
+  assert.equal(await readWeights(id), "ana=2,ben=2,cho=1,dev=2,eve=2");
 
   await openSection(page, "Assignment");
   await page.getByLabel("Assignment method").selectOption("least_open");
