@@ -163,12 +163,6 @@ func (c *chaosRun) execute(ctx context.Context) (err error) {
 		return cmp.Or(context.Cause(starting), err)
 	}
 	c.testbed.Regions.ScaleRoundTripTimes(1)
-	if !c.config.Watching {
-		fmt.Println("NOT CHECKED: this binary has no /v1/events; presence changes are ordered by timestamp instead")
-	}
-	if !c.config.Resolves {
-		fmt.Println("NOT CHECKED: this binary has no /v1/operations/{key}")
-	}
 	c.writer.WriteConfig(c.config)
 	return c.runWorkload(ctx)
 }
@@ -209,16 +203,8 @@ func (c *chaosRun) configureCluster(ctx context.Context) error {
 	if err := c.operator().awaitMembers(ctx); err != nil {
 		return err
 	}
-	err = c.api.createWebhook(ctx, c.testbed, c.receiver)
-	c.config.Webhook = err == nil
-	if c.config.Webhook && !slices.Contains(c.nemeses, nemesis.Binary) { // releases up to 0.15.0 give up on a flaky receiver
-		c.config.ReceiverFailurePercent = receiverFailurePercent
-	}
-	if errors.Is(err, errWebhookRejected) && !c.config.Current {
-		fmt.Printf("NOT CHECKED: %s\n", firstLine(err))
-		return nil
-	}
-	return err
+	c.config.Webhook, c.config.ReceiverFailurePercent = true, receiverFailurePercent
+	return c.api.createWebhook(ctx, c.testbed, c.receiver)
 }
 
 func (c *chaosRun) operator() clusterOperator { return clusterOperator{c.testbed, &c.leaders, c.api} }
@@ -249,15 +235,13 @@ func (c *chaosRun) runWorkload(ctx context.Context) error {
 	var crowd, clients sync.WaitGroup
 	crowd.Go(func() { c.leaders.poll(background, c.api, urls, c.elapsedUs, c.writer.AppendTerm) })
 	crowd.Go(func() { c.printProgress(background) })
-	if c.config.Watching {
-		for at := range urls {
-			crowd.Go(func() {
-				workload.WatchEvents(background, c.api.http, urls[at], func(e history.Event, _ []byte) {
-					e.AtUs = c.elapsedUs()
-					c.writer.AppendEvent(names[at], e)
-				})
+	for at := range urls {
+		crowd.Go(func() {
+			workload.WatchEvents(background, c.api.http, urls[at], func(e history.Event, _ []byte) {
+				e.AtUs = c.elapsedUs()
+				c.writer.AppendEvent(names[at], e)
 			})
-		}
+		})
 	}
 	clients.Go(func() { c.load.Run(working, timeout) })
 	clients.Go(func() { c.prober().Run(working) })
@@ -371,7 +355,7 @@ func (c *chaosRun) recordDumps(ctx context.Context, end *history.RunSummary) err
 			c.api.awaitEmptyBacklog(ctx, urls[0])
 		}
 		// A timer may have fired during the dump. If there are new events, dump again.
-		if len(problems) == 0 && c.config.Watching && ctx.Err() == nil {
+		if len(problems) == 0 && ctx.Err() == nil {
 			if now, err := workload.ReadEvents(ctx, c.api.http, urls[0]); err == nil && len(now) != len(dumps[names[0]].Events) {
 				continue
 			}

@@ -84,41 +84,10 @@ func (a apiClient) setUp(ctx context.Context, server string, c *history.Config) 
 	if err != nil {
 		return err
 	}
-	c.Watching = a.serverHasAPIRoute(ctx, server+"/v1/events?after=0")
-	c.Resolves = a.serverHasAPIRoute(ctx, server+"/v1/operations/none")
-	c.Batches, c.Contacts = a.serverHasAPIRoute(ctx, server+"/v1/batch"), a.serverHasAPIRoute(ctx, server+"/v1/contacts")
-	c.Snoozes = c.Watching
-	c.Patches = c.Contacts
-	if !slices.Contains(c.Nemeses, nemesis.Binary) { // releases up to 0.19.0 break both guarantees
-		c.ChainedSaves = c.Contacts
-		c.StaleWindowUs = a.readStaleWindowUs(ctx, server)
-	}
-	if !c.Patches {
-		return nil
-	}
+	c.Resolves, c.Batches, c.Contacts = true, true, true
+	c.Snoozes, c.Patches, c.ChainedSaves = true, true, true
+	c.StaleWindowUs = a.readStaleWindowUs(ctx, server)
 	return a.put(ctx, server+workload.PatchedContactPath(*c), body{"name": "Patched"})
-}
-
-// serverHasAPIRoute reports whether the server has a route for address.
-func (a apiClient) serverHasAPIRoute(ctx context.Context, address string) bool {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return false
-	}
-	resp, err := a.http.Do(req)
-	if err != nil {
-		return false
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode == http.StatusOK {
-		return true // do not read the body, which may be an endless stream
-	}
-	var problem struct {
-		Code string `json:"code"`
-	}
-	return json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&problem) == nil && problem.Code != "no_route"
 }
 
 func (a apiClient) put(ctx context.Context, address string, body any) error {

@@ -25,8 +25,6 @@ const (
 	deliveryStallTimeout = time.Minute
 )
 
-var errWebhookRejected = errors.New("the cluster rejects a webhook for assignment.changed")
-
 // serveReceiver serves webhook requests from the nodes until stop is called.
 func serveReceiver(bed *testbed.Testbed, receiver *workload.Receiver) (stop func(), err error) {
 	listener, err := net.Listen("tcp", bed.ReceiverAddress())
@@ -45,19 +43,14 @@ func (a apiClient) createWebhook(ctx context.Context, bed *testbed.Testbed, rece
 	address := bed.URL(0) + webhookPath
 	body := fmt.Appendf(nil, `{"name":"Receiver","url":"http://%s/","types":["assignment.changed"]}`, bed.ReceiverAddress())
 	var webhook struct{ Secret string }
-	var rejection error
 	err := retry(ctx, func() error {
 		err := a.roundTrip(ctx, http.MethodPut, address, body, &webhook)
-		if status := responseStatus(err); status == http.StatusBadRequest || status == http.StatusNotFound {
-			rejection = fmt.Errorf("%w: %w", errWebhookRejected, err)
-			return nil
-		}
 		if err == nil && webhook.Secret == "" { // the response to an earlier attempt was lost
 			return a.roundTrip(ctx, http.MethodPost, address+"/exchange", []byte("{}"), &webhook)
 		}
 		return err
 	})
-	return errors.Join(err, rejection, receiver.SetSecret(webhook.Secret))
+	return errors.Join(err, receiver.SetSecret(webhook.Secret))
 }
 
 // awaitDeliveries waits until the receiver has the given events, or delivery stalls.

@@ -10,8 +10,8 @@ import (
 // often the batch was sent. A batch with an unknown outcome may stop after any line.
 func checkBatches(e *indexedRun) *Check {
 	check := &Check{Name: "batches"}
-	if !e.Config.Batches || !e.exact {
-		check.Off = "there were no batches, or no event history to compare them with"
+	if !e.Config.Batches {
+		check.Off = "there were no batches"
 		return check
 	}
 	batches, lines, retried := 0, 0, 0

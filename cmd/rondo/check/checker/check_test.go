@@ -67,7 +67,7 @@ func (s *historyBuilder) addOp(kind string, subject history.OpArguments, decisio
 // healthyHistory returns a valid history with two agents and four conversations, one of which was queued.
 func healthyHistory() *historyBuilder {
 	s := &historyBuilder{Run: &history.Run{
-		Config: history.Config{DurationUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1, Watching: true,
+		Config: history.Config{DurationUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1,
 			Teams: []history.Team{{ID: "large", Members: []string{"a1", "a2"}, Inboxes: []string{"l1"}}}},
 		Faults:  []history.Fault{{Kind: "kill", Nodes: []string{"n1"}, BeginUs: 1, EndUs: 2}},
 		Terms:   []history.Term{{Term: 1, Leader: "n1"}, {Term: 2, Leader: "n2"}},

@@ -13,10 +13,6 @@ import (
 // with the same content as the other watchers.
 func checkEvents(e *indexedRun) *Check {
 	check := &Check{Name: "events"}
-	if !e.Config.Watching {
-		check.Off = "this binary has no event stream"
-		return check
-	}
 	sums := map[string]uint64{}
 	total := 0
 	for _, node := range slices.Sorted(maps.Keys(e.Watches)) {

@@ -36,7 +36,6 @@ func CheckDrill(run *history.Run, digests map[string]string) Verdict {
 		v.Checks = append(v.Checks, keys...)
 		return v
 	}
-	e.exact = true // even if no event is left
 	for i := range v.Recoveries {
 		e.Run = withoutDiscardedOps(e, &v.Recoveries[i])
 		v.WritesLost += v.Recoveries[i].RPO.WritesLost

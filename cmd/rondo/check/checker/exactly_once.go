@@ -18,13 +18,9 @@ func checkNoLostWrites(e *indexedRun) *Check {
 		return check
 	}
 	known := map[string]*history.Record{}
-	reopened := map[string]bool{}
 	for i := range e.records {
 		r := &e.records[i]
 		known[r.ID] = r
-		if r.Type == typeReopened {
-			reopened[r.Conversation] = true
-		}
 	}
 	isLost := map[string]bool{} // by actor, which a resent write shares with the original
 	addLoss := func(op *history.Op, loss string) {
@@ -35,7 +31,7 @@ func checkNoLostWrites(e *indexedRun) *Check {
 	}
 	for i := range e.Ops {
 		if op := &e.Ops[i]; op.Outcome == history.OK && op.IsWrite() {
-			addLoss(op, e.describeLoss(op, known[op.Response.Decision], reopened[op.Response.Conversation]))
+			addLoss(op, e.describeLoss(op, known[op.Response.Decision]))
 		}
 	}
 	for _, op := range findLostPresenceChanges(e) {
@@ -47,19 +43,15 @@ func checkNoLostWrites(e *indexedRun) *Check {
 }
 
 // describeLoss says what is missing of an acknowledged write, or returns "". decision is the event that its response named.
-func (e *indexedRun) describeLoss(op *history.Op, decision *history.Record, wasReopened bool) string {
+func (e *indexedRun) describeLoss(op *history.Op, decision *history.Record) string {
 	id := op.Response.Conversation
 	hasDecision := decision != nil && decision.Conversation == id
-	isUnclosed := e.rows[id].Status != statusClosed && !wasReopened
-	mustHaveEvent := e.exact && isFirstAck(op)
 	switch {
 	case op.Response.Decision != "" && !hasDecision:
 		return fmt.Sprintf(" with decision %s for %s, which is missing", op.Response.Decision, id)
 	case id != "" && e.rows[id].ID == "":
 		return fmt.Sprintf(", but conversation %s does not exist", id)
-	case op.Kind == history.Close && !e.exact && isUnclosed:
-		return fmt.Sprintf(", but %s is %s", id, e.rows[id].Status)
-	case mustHaveEvent && e.lacksOwnEvent(op) && e.needsEvent(op):
+	case isFirstAck(op) && e.lacksOwnEvent(op) && e.needsEvent(op):
 		return " but produced no event"
 	}
 	return ""

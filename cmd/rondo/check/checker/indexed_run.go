@@ -66,7 +66,6 @@ var sideEffectTypes = []string{typeOffered, typeAccepted, typeDeclined, typeTime
 type indexedRun struct {
 	*history.Run
 	records        []history.Record // in log order
-	exact          bool             // records holds all events; if false, only decisions
 	ops            map[string]*history.Op
 	recordsByActor map[string][]*history.Record // by actor
 	rows           map[string]history.Conversation
@@ -110,12 +109,8 @@ func indexRun(run *history.Run) (*indexedRun, *Check) {
 		return e, check
 	}
 	d := run.Nodes[slices.Min(sortedKeys(run.Nodes))]
-	lines, parse := d.Decisions, parseDecision
-	if len(d.Events) > 0 {
-		lines, parse, e.exact = d.Events, parseEvent, true
-	}
-	for _, line := range lines {
-		r, err := parse(line)
+	for _, line := range d.Events {
+		r, err := parseEvent(line)
 		if err != nil {
 			check.addViolation("an event cannot be parsed: %v: %.200s", err, line)
 			continue
@@ -157,23 +152,6 @@ func sortedKeys[V any](m map[string]V) []string {
 		keys = append(keys, key)
 	}
 	return keys
-}
-
-func parseDecision(line []byte) (history.Record, error) {
-	var output struct {
-		history.Record
-		At    time.Time
-		Event string
-	}
-	var d history.Decision
-	if err := json.Unmarshal(line, &output); err != nil {
-		return output.Record, err
-	}
-	if err := json.Unmarshal(line, &d); err != nil {
-		return output.Record, err
-	}
-	output.AtMs, output.Type, output.Record.Decision = output.At.UnixMilli(), output.Event, &d
-	return output.Record, validateEventID(output.ID)
 }
 
 func parseEvent(line []byte) (history.Record, error) {

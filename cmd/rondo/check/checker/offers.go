@@ -15,8 +15,8 @@ var offerEndTypes = []string{typeAccepted, typeDeclined, typeTimedOut, typeWithd
 // at a time, an agent has at most one open offer, and each offer ends once.
 func checkOffers(e *indexedRun) *Check {
 	check := &Check{Name: "offers"}
-	if !e.exact {
-		check.Off = "this binary has no /v1/events"
+	if len(e.Nodes) == 0 {
+		check.Off = "no node could be read"
 		return check
 	}
 	open := map[string]*history.Record{} // by offer id

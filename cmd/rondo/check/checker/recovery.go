@@ -59,7 +59,7 @@ func findLostWrites(e *indexedRun) (lost []*history.Op) {
 	}
 	for i := range e.Ops {
 		op := &e.Ops[i]
-		if !e.exact || !isFirstAck(op) || e.tookEffect(op) {
+		if !isFirstAck(op) || e.tookEffect(op) {
 			continue
 		}
 		if e.needsEvent(op) || op.Response.Decision != "" && conversations[op.Response.Decision] != op.Response.Conversation {
@@ -221,7 +221,7 @@ func checkLatestDeliveries(e *indexedRun, recoveries []Recovery) *Check {
 		id, _ := parseEventID(d.ID)
 		return d.AtUs < sinceUs || id.before(firstID)
 	})
-	check := checkDeliveries(&indexedRun{Run: &latest, exact: true})
+	check := checkDeliveries(&indexedRun{Run: &latest})
 	check.Examined = fmt.Sprintf("since the recovery, %s", check.Examined)
 	return check
 }

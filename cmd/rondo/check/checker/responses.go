@@ -14,10 +14,6 @@ import (
 // conversation with the history at its revision. The check "lost" reports missing events.
 func checkResponses(e *indexedRun) *Check {
 	check := &Check{Name: "responses"}
-	if !e.exact {
-		check.Off = "there is no event history to compare them with"
-		return check
-	}
 	compared, retriedByProxy := 0, 0
 	for i := range e.Ops {
 		op := &e.Ops[i]

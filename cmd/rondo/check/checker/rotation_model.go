@@ -2,14 +2,14 @@ package checker
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
 // A rotationModel is the sequential specification of the rotation, replayed from the events. It tracks
-// presence, cursors, queues and assignees.
+// presence, cursors, queues and assignees. The verifier cannot replace it: that needs every event of the cluster, and a drill
+// reads only its own.
 type rotationModel struct {
 	teams         map[string]*teamModel
 	statuses      map[string]string
@@ -36,15 +36,6 @@ type conversationModel struct {
 	queuedAtSeq uint64
 }
 
-// A stateChange is a change that is not a decision: a presence change or a close.
-type stateChange struct {
-	atMs     int64
-	revision uint64
-	agent    string
-	status   string
-	closed   string
-}
-
 const available = "available"
 
 // checkRotationAgainstModel replays all decisions on the model and reports each difference: the wrong agent's
@@ -53,16 +44,6 @@ const available = "available"
 func checkRotationAgainstModel(e *indexedRun) *Check {
 	check := &Check{Name: "ring"}
 	m := newRotationModel(e)
-	var changes []stateChange
-	if !e.exact {
-		changes = orderedStateChanges(e, m)
-		for i := range e.Ops {
-			if op := &e.Ops[i]; op.Kind == history.Presence && op.Outcome == history.Unknown {
-				check.Off = fmt.Sprintf("it is unknown whether the status of %s changed to %s", op.Subject.Agent, op.Subject.Status)
-				return check
-			}
-		}
-	}
 	decisions := 0
 	for i := range e.records {
 		r := &e.records[i]
@@ -76,18 +57,7 @@ func checkRotationAgainstModel(e *indexedRun) *Check {
 		}
 		decisions++
 		m.excludeRequeuedAssignee(r, e.ops[r.Actor])
-		for len(changes) > 0 && changes[0].atMs < r.AtMs {
-			m.applyStateChange(changes[0])
-			changes = changes[1:]
-		}
-		differences := m.compareDecision(r)
-		// A change in the same millisecond may have come before or after the decision.
-		for len(differences) > 0 && len(changes) > 0 && changes[0].atMs == r.AtMs {
-			m.applyStateChange(changes[0])
-			changes = changes[1:]
-			differences = m.compareDecision(r)
-		}
-		for _, text := range differences {
+		for _, text := range m.compareDecision(r) {
 			check.addViolation("%s (%s, %s): %s", r.ID, r.Conversation, r.Decision.Kind, text)
 		}
 		m.applyDecision(r)
@@ -110,36 +80,9 @@ func newRotationModel(e *indexedRun) *rotationModel {
 		m.teams[t.ID] = &teamModel{Team: t, last: map[string]string{}}
 		for _, id := range t.Members {
 			m.statuses[id] = "unavailable"
-			if !e.exact {
-				m.statuses[id] = available // set-up made every agent available
-			}
 		}
 	}
 	return m
-}
-
-// orderedStateChanges orders presence changes and closes by the timestamps in their responses. It is used
-// when the binary has no event stream.
-func orderedStateChanges(e *indexedRun, m *rotationModel) []stateChange {
-	var list []stateChange
-	for i := range e.Ops {
-		op := &e.Ops[i]
-		if op.Attempts.ResendOf != 0 {
-			continue
-		}
-		switch {
-		case op.Kind == history.Presence && op.Outcome == history.OK:
-			list = append(list, stateChange{atMs: op.Response.AtMs, revision: op.Response.Revision, agent: op.Subject.Agent, status: op.Subject.Status})
-		case op.Kind == history.Close && op.Outcome == history.OK && op.Response.State == "closed" && !op.Attempts.Replayed:
-			list = append(list, stateChange{atMs: op.Response.AtMs, revision: op.Response.Revision, closed: op.Subject.Conversation})
-		case op.Kind == history.Close && (op.Outcome == history.OK || op.Outcome == history.Unknown):
-			m.conversation(op.Subject.Conversation).closeUncertain = true
-		}
-	}
-	slices.SortFunc(list, func(a, b stateChange) int {
-		return cmp.Or(cmp.Compare(a.atMs, b.atMs), cmp.Compare(a.revision, b.revision))
-	})
-	return list
 }
 
 func (m *rotationModel) conversation(id string) *conversationModel {
@@ -153,21 +96,13 @@ func (m *rotationModel) conversation(id string) *conversationModel {
 func (m *rotationModel) applyEvent(r *history.Record) {
 	switch r.Type {
 	case typePresence:
-		m.applyStateChange(stateChange{agent: r.Agent, status: r.Status})
+		m.statuses[r.Agent] = r.Status
 	case typeClosed, typeSnoozed: // either leaves the queue, and is routed again when it reopens
-		m.applyStateChange(stateChange{closed: r.Conversation})
-		m.conversation(r.Conversation).isSnoozed = r.Type == typeSnoozed
+		d := m.conversation(r.Conversation)
+		d.open, d.excluded = false, ""
+		d.isSnoozed = r.Type == typeSnoozed
+		m.dequeue(r.Conversation)
 	}
-}
-
-func (m *rotationModel) applyStateChange(at stateChange) {
-	if at.agent != "" {
-		m.statuses[at.agent] = at.status
-		return
-	}
-	d := m.conversation(at.closed)
-	d.open, d.excluded = false, ""
-	m.dequeue(at.closed)
 }
 
 func (m *rotationModel) dequeue(id string) {

@@ -68,8 +68,7 @@ type Config struct {
 	Lists        bool `json:"lists,omitempty"`         // implied by Contacts
 	ChainedSaves bool `json:"chained_saves,omitempty"` // registers and lists are also saved with the ETag of the previous save
 
-	// The optional endpoints of the binary under test.
-	Watching bool `json:"watching"` // GET /v1/events
+	// The endpoints that a drill does not use.
 	Resolves bool `json:"resolves"` // GET /v1/operations/{key}
 	Batches  bool `json:"batches"`  // POST /v1/batch
 	Contacts bool `json:"contacts"` // /v1/contacts, which stores the registers and lists

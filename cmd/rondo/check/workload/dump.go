@@ -16,10 +16,8 @@ import (
 // Dump reads the state of a node. It reads the events first, so the dump is consistent if the
 // number of events is unchanged afterwards.
 func Dump(ctx context.Context, api *http.Client, server string, c history.Config) (d history.Dump, err error) {
-	if c.Watching {
-		if d.Events, err = ReadEvents(ctx, api, server); err != nil {
-			return d, err
-		}
+	if d.Events, err = ReadEvents(ctx, api, server); err != nil {
+		return d, err
 	}
 	if d.Decisions, err = listAll(ctx, api, server, "/v1/decisions"); err != nil {
 		return d, err
