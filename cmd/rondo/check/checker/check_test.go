@@ -192,6 +192,32 @@ func TestOnlyAWokenConversationKeepsItsPlace(t *testing.T) {
 	}
 }
 
+// TestRequeueKeepsThePlaceForColleagues queues "waited", then requeues the older "old" from a1, and then queues "later".
+func TestRequeueKeepsThePlaceForColleagues(t *testing.T) {
+	for _, test := range []struct{ agent, gets, overtaken string }{
+		{"a2", "old", ""},
+		{"a2", "waited", "old"},
+		{"a1", "waited", ""},
+		{"a1", "old", "waited"},
+		{"a1", "later", "waited"},
+	} {
+		team := &teamModel{}
+		m := &rotationModel{teams: map[string]*teamModel{"t": team}, conversations: map[string]*conversationModel{}}
+		waits := &history.Decision{Kind: kindWaiting, Reason: "no_one_available"}
+		m.applyDecision(&history.Record{Seq: 2, Type: typeOpened, Conversation: "old", Decision: &history.Decision{Assignee: "a1"}})
+		m.applyDecision(&history.Record{Seq: 3, Type: typeOpened, Conversation: "waited", Team: "t", Decision: waits})
+		requeue := &history.Record{Seq: 4, Number: 4, Type: typeRequeued, Conversation: "old", Team: "t", Decision: waits}
+		requeue.Routing.QueuedAtSeq = 2
+		m.excludeRequeuedAssignee(requeue, &history.Op{Kind: history.Requeue, Subject: history.OpArguments{Conversation: "old"}})
+		m.applyDecision(requeue)
+		m.applyDecision(&history.Record{Seq: 5, Type: typeOpened, Conversation: "later", Team: "t", Decision: waits})
+		turn := &history.Record{Conversation: test.gets, Decision: &history.Decision{Assignee: test.agent}}
+		if got := m.findOvertaken(team, turn); got != test.overtaken {
+			t.Errorf("%s gets %s: overtakes %q, want %q", test.agent, test.gets, got, test.overtaken)
+		}
+	}
+}
+
 // TestCorruptedEventsAreDetected corrupts the history before it is serialized, as if the cluster had made a
 // mistake.
 func TestCorruptedEventsAreDetected(t *testing.T) {

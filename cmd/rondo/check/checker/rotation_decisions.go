@@ -85,10 +85,28 @@ func (m *rotationModel) compareTurn(r *history.Record, report reportFunc) {
 	if r.Decision.CursorBefore != last || r.Decision.CursorAfter != r.Decision.Assignee {
 		report("the cursor moved from %s to %s, but %s took the last turn", agentOrNobody(r.Decision.CursorBefore), agentOrNobody(r.Decision.CursorAfter), agentOrNobody(last))
 	}
-	first, mine := slices.Index(t.queue, m.oldestWaiting(t)), slices.Index(t.queue, r.Conversation)
-	if first >= 0 && (mine < 0 || mine > first) {
-		report("overtook %s in the queue", t.queue[first])
+	if overtaken := m.findOvertaken(t, r); overtaken != "" {
+		report("overtook %s in the queue", overtaken)
 	}
+}
+
+// findOvertaken returns a waiting conversation that the assignee of r should have got first, or "". An agent who lost a
+// conversation takes others first, at least those that were waiting at the time.
+func (m *rotationModel) findOvertaken(t *teamModel, r *history.Record) string {
+	agent := r.Decision.Assignee
+	assigned := m.conversations[r.Conversation]
+	isReached := false
+	for _, id := range t.queue {
+		waiting := m.conversations[id]
+		switch {
+		case id == r.Conversation:
+			isReached = true
+		case waiting.closeUncertain, waiting.isPassedOverBy(agent):
+		case !isReached, assigned.isPassedOverBy(agent) && waiting.queuedAtSeq < assigned.putBackSeq:
+			return id
+		}
+	}
+	return ""
 }
 
 func (m *rotationModel) compareWaiting(r *history.Record, report reportFunc) {

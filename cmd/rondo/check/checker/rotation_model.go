@@ -34,6 +34,7 @@ type conversationModel struct {
 	isSnoozed   bool
 	openedSeq   uint64 // when it was opened, or last reopened after a close
 	queuedAtSeq uint64
+	putBackSeq  uint64 // when a requeue kept its place; 0 if none has
 }
 
 const available = "available"
@@ -129,9 +130,12 @@ func (m *rotationModel) applyDecision(r *history.Record) {
 	if !d.open && !d.isSnoozed {
 		d.openedSeq = r.Seq
 	}
-	d.queuedAtSeq = r.Seq
+	d.queuedAtSeq, d.putBackSeq = r.Seq, 0
 	if d.keepsPlace(r) {
 		d.queuedAtSeq = r.Routing.QueuedAtSeq
+		if r.Type == typeRequeued {
+			d.putBackSeq = r.Seq
+		}
 	}
 	d.isSnoozed = false
 	d.assignee, d.open, d.begun = r.Decision.Assignee, true, true
@@ -154,13 +158,20 @@ func (m *rotationModel) applyDecision(r *history.Record) {
 	}
 }
 
-// keepsPlace reports whether r may queue the conversation at the position of its oldest unanswered message. From feature
-// level 16, a snoozed conversation does that when it wakes. Any other joins at the back, whatever position r states.
+// keepsPlace reports whether r may queue the conversation at the position of its oldest unanswered message. A snoozed
+// conversation does that when it wakes, and from feature level 17 a requeued one, because the workload acts as a supervisor.
+// Any other joins at the back, whatever position r states.
 func (d *conversationModel) keepsPlace(r *history.Record) bool {
 	position := r.Routing.QueuedAtSeq
 	isWakeUp := d.isSnoozed && r.Type == typeReopened
+	isRequeue := d.open && r.Type == typeRequeued
 	isSinceOpening := position != 0 && position >= d.openedSeq && position < r.Seq
-	return isWakeUp && isSinceOpening
+	return (isWakeUp || isRequeue) && isSinceOpening
+}
+
+// isPassedOverBy reports whether the agent lost the conversation by a requeue that kept its place.
+func (d *conversationModel) isPassedOverBy(agent string) bool {
+	return d.putBackSeq != 0 && d.excluded == agent
 }
 
 // ringKey returns the key of the ring that serves inbox.
