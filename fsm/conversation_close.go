@@ -20,6 +20,12 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	case row.Status == store.StatusClosed:
 		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, formatTime(row.ClosedMs))
 	}
+	tx.closeConversation(row, !tx.isClosingInactive())
+	return tx.conversationResult(false), nil
+}
+
+// closeConversation closes a conversation that is not closed, and makes it the command's subject.
+func (tx *Tx) closeConversation(row store.Conversation, mayStartWrapUp bool) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	tx.subject = row.Handle
 	if row.Assignment.State == store.StateHeld {
@@ -28,22 +34,21 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	tx.removeFromQueue(&row, team)
 	tx.unsnooze(&row)
 	unassign := team.UnassignOnClose && row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned
-	endsWork := row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned && tx.resend == nil && !tx.changesJunk
-	if team.WrapUpMs > 0 && endsWork && !tx.isClosingInactive() {
+	endsWork := row.Status == store.StatusOpen && row.Assignment.State == store.StateAssigned && tx.resend == nil
+	if team.WrapUpMs > 0 && endsWork && mayStartWrapUp {
 		defer tx.startWrapUp(team, row.Assignment.Assignee) // its event follows that of the close
 	}
 	row.Status, row.ClosedMs, row.Revision, row.TakenFrom = store.StatusClosed, tx.NowMs, tx.Seq, 0
 	row.IsPutBackInPlace = false
 	if unassign {
 		tx.unassignOnClose(&row)
-		return tx.conversationResult(false), nil
+		return
 	}
 	if row.Assignment.State != store.StateAssigned {
 		row.Assignment, row.OfferedTo = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
 	tx.emit(store.Record{Event: store.ConversationIsClosed}, &row)
 	tx.Conversations.Put(row)
-	return tx.conversationResult(false), nil
 }
 
 // unassignOnClose unassigns c as it closes. If reopened, it is routed like a new conversation.

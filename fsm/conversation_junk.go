@@ -100,9 +100,9 @@ func (tx *Tx) newJunkMark(c *store.Conversation) store.JunkMark {
 
 // closeAsJunk closes c, unless it is closed, and stores its mark.
 func (tx *Tx) closeAsJunk(c store.Conversation, mark store.JunkMark) {
-	tx.changesJunk = true
-	tx.closeAsSideEffect(c)
-	tx.changesJunk = false
+	if stored, _ := tx.Conversations.Get(c.Handle); stored.Status != store.StatusClosed {
+		tx.closeConversation(stored, false) // junk is no work
+	}
 	closed, _ := tx.Conversations.Get(c.Handle)
 	if c.Response.IsWaiting() && closed.Response.StartPending && tx.Has(feature.JunkUndoRestores) {
 		closed.Response.SinceMs, closed.Response.EndedMs = c.Response.SinceMs, closed.ClosedMs // for resumeJunkWait
@@ -250,8 +250,8 @@ func rejectReopeningJunk(s *store.State, c store.Conversation) error {
 
 // reopenJunk reopens c for the person who had it, whatever their presence and limits. Without one, c is routed.
 func (tx *Tx) reopenJunk(c *store.Conversation, mark store.JunkMark) {
-	tx.changesJunk = true
-	defer func() { tx.changesJunk = false }()
+	tx.restoresJunk = true
+	defer func() { tx.restoresJunk = false }()
 	if tx.isRestoringJunk(c) {
 		resumeJunkWait(c)
 	}
@@ -278,7 +278,7 @@ func (tx *Tx) reopenJunk(c *store.Conversation, mark store.JunkMark) {
 
 // isRestoringJunk reports whether an undo is reopening c with the wait that it had.
 func (tx *Tx) isRestoringJunk(c *store.Conversation) bool {
-	return tx.changesJunk && c.Handle == tx.subject && tx.Has(feature.JunkUndoRestores)
+	return tx.restoresJunk && c.Handle == tx.subject && tx.Has(feature.JunkUndoRestores)
 }
 
 // resumeJunkWait continues the wait that closing c has ended. The record of the reopening sets its deadline.
