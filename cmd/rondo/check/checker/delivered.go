@@ -29,8 +29,8 @@ func isAssignment(r history.Record) bool {
 // that each request was signed and had the content of an event in the history. Duplicates are allowed, unless they are stale.
 func checkDeliveries(e *indexedRun) *Check {
 	check := &Check{Name: "delivered"}
-	if !e.Config.Webhook {
-		check.Off = "the run has no webhook"
+	if !e.Config.Webhook || len(e.Nodes) == 0 {
+		check.Off = "the run has no webhook, or no node could be read"
 		return check
 	}
 	deliveries := map[string][]int{} // positions in e.Deliveries, by event id
