@@ -105,7 +105,7 @@ func (m *membershipChanger) checkMayJoin(servers []raft.Server, address string, 
 	switch {
 	case m.replica.machine.Latest().Nodes.IsRemoved(store.NodeID(id)):
 		return newMembershipError(CodeNodeRemoved, `%s was permanently removed from this cluster: start the machine with an empty data directory and a new node_id (node_id = "auto" generates one)`, id)
-	case found.HasState:
+	case found.HasState && !m.wasAdditionLost(found):
 		return newMembershipError(CodeNodeHasState, "%s at %s already has Raft state: move its data directory aside, and start it with a new node_id", id, address)
 	case len(servers) >= MaxServers:
 		return newMembershipError(CodeTooManyServers, "there are %d nodes, at most %d are allowed: remove one first", len(servers), MaxServers)
@@ -116,6 +116,14 @@ func (m *membershipChanger) checkMayJoin(servers []raft.Server, address string, 
 		}
 	}
 	return nil
+}
+
+// wasAdditionLost reports whether a non-member has state only because a leader added it, sent it the log, and was deposed before
+// the addition committed. Such a node has never been a member, so it is safe to add like any follower with a stale tail.
+// A member announces itself, which tells it from a node that a reverted cluster has forgotten.
+func (m *membershipChanger) wasAdditionLost(found Stats) bool {
+	_, hasRow := m.replica.machine.Latest().Nodes.Get(store.NodeID(found.NodeID))
+	return found.ClusterID == m.disk.ClusterID() && found.Member.IsUnannounced && !hasRow
 }
 
 // updateAddress updates the address of a member that has moved with its disk intact.

@@ -106,6 +106,41 @@ func TestDuplicateMembersAreRejected(t *testing.T) {
 	})
 }
 
+// TestLostAdditionCanBeRepeated lets a leader send its log to a new node, and deposes it before the addition commits.
+func TestLostAdditionCanBeRepeated(t *testing.T) {
+	withCluster(t, 217, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
+		voters := w.nodesExcept(leader)
+		joiner := w.startEmptyNode("n9")
+		for _, n := range voters {
+			w.net.Cut(leader.name, n.name)
+		}
+		attempt, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		if _, err := leader.group().Members.Add(attempt, "", "n9"); err == nil {
+			t.Fatal("the addition committed without a quorum")
+		}
+		w.await(ctx, "n9 to apply the log", func() bool { return joiner.group().Latest().ClusterID != "" })
+		w.await(ctx, "another leader", func() bool { return slices.Contains(voters, w.leader()) })
+		successor := w.leader()
+		w.net.Heal()
+		if _, err := successor.group().Members.Add(ctx, "", "n9"); err != nil {
+			t.Fatalf("add it again: %v", err)
+		}
+		w.await(ctx, "n9 to announce itself", func() bool {
+			_, isAnnounced := joiner.group().Latest().Nodes.Announced("n9")
+			return isAnnounced
+		})
+		w.healAndConverge(ctx)
+
+		forgotten := joiner.group().overview.stats()
+		forgotten.NodeID = "n8"
+		changer := w.leader().group().Members.autopilot.members
+		if got := changer.checkMayJoin(nil, "n8", forgotten); got == nil || got.code != CodeNodeHasState {
+			t.Errorf("a member of a history that the cluster has forgotten: got %v, want %s", got, CodeNodeHasState)
+		}
+	})
+}
+
 // TestMemberKeepsVoteAtNewAddress checks that a node that restarts with its disk at another address is found
 // there and stays a voter.
 func TestMemberKeepsVoteAtNewAddress(t *testing.T) {

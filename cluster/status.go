@@ -171,6 +171,8 @@ func (o *statusReporter) memberStats() memberStats {
 	more.ReadReplica, more.TransferredTo = o.self.ReadReplica, o.fitness.transfer.last.recentTarget()
 	more.VotersWithoutLeader = o.replica.votersWithoutLeader()
 	more.TimeZoneData = o.self.TimeZoneData
+	_, hasOwnRow := o.replica.machine.Latest().Nodes.Get(o.self.ID)
+	more.IsUnannounced = !hasOwnRow
 	syncs := o.space.disk.SyncLatency()
 	more.LogSyncUs, more.SlowSyncs = syncs.Latest.Microseconds(), syncs.IsSlow
 	more.Unreachable, more.CutFromLeader = o.peers.unreachableNodes(), string(o.writePath.unreachableLeader())
