@@ -37,7 +37,7 @@ export async function followTutorial(browser, node, { screenshot = async () => {
 
   // Steps 1 and 2: add three agents.
   await control("heading", "Add your agents").waitFor();
-  for (const name of ["Ana Ruiz", "Ben Carter", "Chloe Martin"]) {
+  for (const name of ["Ana Ruiz", "Ben Carter", "Cho Martin"]) {
     await control("textbox", "Name").fill(requireInTutorial(name));
     await control("button", "Add").click();
   }
@@ -48,9 +48,9 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   await control("button", "Send a test message").click();
   await page.getByText(requireInTutorial("Customer 1 assigned to Ana Ruiz.")).waitFor();
   await sendAnother("Customer 2", "Ben Carter");
-  await sendAnother("Customer 3", "Chloe Martin");
+  await sendAnother("Customer 3", "Cho Martin");
   await sendAnother("Customer 4", "Ana Ruiz");
-  await page.locator(".ring").getByText("then Chloe Martin").waitFor(); // Ben is next
+  await page.locator(".ring").getByText("then Cho Martin").waitFor(); // Ben is next
   await page.locator(".ring").getByText("2 open").waitFor();
   await image("start");
 
@@ -66,7 +66,7 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   await member.getByRole("switch", { checked: true }).waitFor();
   await image("team", team);
   await page.bringToFront();
-  await sendAnother("Customer 5", "Chloe Martin");
+  await sendAnother("Customer 5", "Cho Martin");
   await sendAnother("Customer 6", "Ana Ruiz");
 
   // Step 5: the overview.
@@ -91,7 +91,7 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   assert.equal(await page.getByRole("combobox", { name: "Period" }).inputValue(), "today");
   const row = (agent) => page.locator(".turns-report tbody tr", { hasText: agent });
   await row("Ben Carter").getByText(requireInTutorial("Ben Carter kept 1 fewer than an even share, because they were away.")).waitFor();
-  for (const [agent, turns] of Object.entries({ "Ana Ruiz": 3, "Ben Carter": 1, "Chloe Martin": 2 }))
+  for (const [agent, turns] of Object.entries({ "Ana Ruiz": 3, "Ben Carter": 1, "Cho Martin": 2 }))
     assert.match(await row(agent).ariaSnapshot(), new RegExp(`${turns} kept, share 2\\b`));
   await image("report");
 
