@@ -15,6 +15,9 @@ linters:
     - unconvert
     - wastedassign
   settings:
+    errcheck:
+      exclude-functions:
+        - github.com/rondohq/rondo/cluster/sleep.For # it returns only the error of its context
     forbidigo:
       forbid:
         - pattern: ^panic$

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // The replication states of a node that responded recently.
@@ -106,11 +108,11 @@ func (c *lagSamples) replicationStatus(lag Lag) ReplicationStatus {
 func (p ReplicationStatus) describeLag(response *Stats, newest uint64) string {
 	switch left := p.TimeToCatchUp(); {
 	case p.State == ReplicationStuck:
-		return fmt.Sprintf("replication is stuck %s behind: %s", formatBytes(p.Lag.Bytes), likelyBottleneck(response, newest))
+		return fmt.Sprintf("replication is stuck %s behind: %s", humanize.IBytes(p.Lag.Bytes), likelyBottleneck(response, newest))
 	case p.State == ReplicationCatchingUp && left > 0:
-		return fmt.Sprintf("catching up: %s behind, about %s left", formatBytes(p.Lag.Bytes), max(left, time.Second).Round(time.Second))
+		return fmt.Sprintf("catching up: %s behind, about %s left", humanize.IBytes(p.Lag.Bytes), max(left, time.Second).Round(time.Second))
 	case p.State == ReplicationCatchingUp:
-		return fmt.Sprintf("catching up: %s behind", formatBytes(p.Lag.Bytes))
+		return fmt.Sprintf("catching up: %s behind", humanize.IBytes(p.Lag.Bytes))
 	}
 	return ""
 }
@@ -124,12 +126,4 @@ func likelyBottleneck(response *Stats, newest uint64) string {
 		return "the node has all entries but is not applying them; give it more CPU"
 	}
 	return "the log arrives too slowly; give the node a faster network link to the leader"
-}
-
-// formatBytes formats a byte count in KiB or MiB.
-func formatBytes(bytes uint64) string {
-	if bytes < 1<<20 {
-		return fmt.Sprintf("%d KiB", (bytes+1<<10-1)>>10)
-	}
-	return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20))
 }

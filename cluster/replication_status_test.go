@@ -85,11 +85,17 @@ func TestDescribeReplicationLag(t *testing.T) {
 		pace   ReplicationStatus
 		answer Stats
 	}{
-		"catching up: 12.0 MiB behind, about 20s left": {ReplicationStatus{ReplicationCatchingUp, Lag{9, 12 << 20, time.Minute}, 12 << 20 / 20}, Stats{}},
-		"catching up: 1 KiB behind":                    {ReplicationStatus{ReplicationCatchingUp, Lag{9, 700, time.Minute}, 0}, Stats{}},
-		"replication is stuck 18.0 MiB behind: the log arrives too slowly; give the node a faster network link to the leader": {stuck, Stats{LastIndex: 30}},
-		"replication is stuck 18.0 MiB behind: the node has all entries but is not applying them; give it more CPU":           {stuck, Stats{LastIndex: 100}},
-		"replication is stuck 18.0 MiB behind: a disk sync takes 800ms; move the data directory to a faster disk": {stuck,
+		"catching up: 12 MiB behind, about 20s left": {
+			ReplicationStatus{ReplicationCatchingUp, Lag{9, 12 << 20, time.Minute}, 12 << 20 / 20}, Stats{},
+		},
+		"catching up: 700 B behind": {ReplicationStatus{ReplicationCatchingUp, Lag{9, 700, time.Minute}, 0}, Stats{}},
+		"replication is stuck 18 MiB behind: the log arrives too slowly; give the node a faster network link to the leader": {
+			stuck, Stats{LastIndex: 30},
+		},
+		"replication is stuck 18 MiB behind: the node has all entries but is not applying them; give it more CPU": {
+			stuck, Stats{LastIndex: 100},
+		},
+		"replication is stuck 18 MiB behind: a disk sync takes 800ms; move the data directory to a faster disk": {stuck,
 			Stats{LastIndex: 30, Member: memberStats{DiskUsage: DiskUsage{SyncUs: 800_000}}}},
 		"": {ReplicationStatus{State: ReplicationCurrent, Lag: Lag{900, 9 << 20, time.Second}}, Stats{}},
 	} {

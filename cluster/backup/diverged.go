@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -129,7 +130,7 @@ func (k *Scheduler) WatchDivergence(ctx context.Context) {
 			comparing.Go(func() { k.watchDivergenceIn(planCtx, p) })
 		}
 		for k.plan.Load() == plan && ctx.Err() == nil {
-			sleep(ctx, statusPollInterval)
+			sleep.For(ctx, statusPollInterval)
 		}
 		cancel()
 	}
@@ -139,7 +140,7 @@ func (k *Scheduler) watchDivergenceIn(ctx context.Context, p *Destination) {
 	for retryPause := statusPollInterval; ctx.Err() == nil; {
 		list, err := p.listWithTimeout(ctx)
 		if err != nil { // Watch reports it
-			sleep(ctx, retryPause)
+			sleep.For(ctx, retryPause)
 			retryPause = min(2*retryPause, statusRetryInterval)
 			continue
 		}
@@ -148,24 +149,17 @@ func (k *Scheduler) watchDivergenceIn(ctx context.Context, p *Destination) {
 		cancel()
 		isIncidentOpen, readErr := k.compareDestination(ctx, p, list, removals)
 		for ctx.Err() == nil && readErr != nil {
-			sleep(ctx, readRetryPause)
+			sleep.For(ctx, readRetryPause)
 			isIncidentOpen, readErr = k.compareDestination(ctx, p, list, removals)
 		}
 		switch {
 		case err != nil:
-			sleep(ctx, statusRetryInterval)
+			sleep.For(ctx, statusRetryInterval)
 		case isIncidentOpen:
-			sleep(ctx, openIncidentInterval)
+			sleep.For(ctx, openIncidentInterval)
 		default:
-			sleep(ctx, statusRefreshInterval)
+			sleep.For(ctx, statusRefreshInterval)
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/ports"
 	"github.com/rondohq/rondo/scripts/released"
 )
@@ -116,7 +117,7 @@ func measureCatchUp(b *testing.B, product catchUpProduct) {
 	}
 	await := func(node *server, isDone func() bool) {
 		for end := time.Now().Add(3 * time.Minute); !isDone(); {
-			if time.Now().After(end) || sleep(b.Context(), 20*time.Millisecond) != nil {
+			if time.Now().After(end) || sleep.For(b.Context(), 20*time.Millisecond) != nil {
 				b.Fatalf("the node does not serve:\n%s", node.logTail())
 			}
 		}

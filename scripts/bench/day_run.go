@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 // A dayRun is a site at work on one version.
@@ -100,7 +102,7 @@ func (r *dayRun) underLoad(ctx context.Context, load dayLoad, measure func([]*da
 	if len(consoles) == 0 {
 		warmUp = time.Second
 	}
-	if err := sleep(ctx, warmUp); err != nil {
+	if err := sleep.For(ctx, warmUp); err != nil {
 		return err
 	}
 	return measure(consoles)
@@ -159,7 +161,7 @@ func formatLatency(d time.Duration) string {
 // awaitRound lets a round pass, and profiles it if asked to.
 func (r *dayRun) awaitRound(ctx context.Context, load dayLoad) error {
 	if !r.options.profile {
-		return sleep(ctx, r.options.round)
+		return sleep.For(ctx, r.options.round)
 	}
 	name := fmt.Sprintf("%s-%s-%d-%d-%d.pprof", r.site.name, r.version, r.queued, load.agents, load.overviews)
 	return r.download(ctx, fmt.Sprintf("/node/profiles/cpu?seconds=%.0f", r.options.round.Seconds()), filepath.Join(r.options.keep, name))

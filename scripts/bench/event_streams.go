@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 // eventStreams are event streams. A separate process reads them, so that they cannot distort the
@@ -92,7 +94,7 @@ func runStreamReaderProcess(ctx context.Context, arguments []string) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	for err := ctx.Err(); err == nil && seen.Load() < owed; {
-		err = sleep(ctx, 10*time.Millisecond)
+		err = sleep.For(ctx, 10*time.Millisecond)
 	}
 	if got := seen.Load(); got != owed || got == 0 {
 		return fmt.Errorf("the streams received %d of %d events", got, owed)

@@ -13,6 +13,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -119,7 +120,7 @@ func measureFailoverGap(ctx context.Context, servers []string, b leaderFailure) 
 		})
 	}
 	finish := func() { over.Store(true); close(stop); working.Wait() }
-	if err := sleep(ctx, time.Second); err != nil {
+	if err := sleep.For(ctx, time.Second); err != nil {
 		finish()
 		return 0, err
 	}
@@ -128,7 +129,7 @@ func measureFailoverGap(ctx context.Context, servers []string, b leaderFailure) 
 		finish()
 		return 0, fmt.Errorf("signal %s: %w", leader.ID, err)
 	}
-	err = sleep(ctx, 2500*time.Millisecond) // longer than any election
+	err = sleep.For(ctx, 2500*time.Millisecond) // longer than any election
 	finish()
 	return time.Duration(longest.Load()), err
 }
@@ -160,20 +161,11 @@ func awaitHealthyCluster(ctx context.Context, servers []string) (leader nodeStat
 			}
 		}
 		if err == nil && up >= len(servers) && up == len(list.Items) && leader.PID > 0 {
-			return leader, sleep(ctx, time.Second) // let the last node to start catch up
+			return leader, sleep.For(ctx, time.Second) // let the last node to start catch up
 		}
-		if err := sleep(ctx, 200*time.Millisecond); err != nil {
+		if err := sleep.For(ctx, 200*time.Millisecond); err != nil {
 			break
 		}
 	}
 	return leader, errors.New("the nodes were not all up within a minute")
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -21,6 +21,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -281,7 +282,7 @@ func (f *floodConn) run(ctx context.Context, tried func()) {
 		conn, err := d.DialContext(ctx, "tcp", f.server)
 		tried()
 		if err != nil {
-			_ = sleep(ctx, 100*time.Millisecond) // out of local ports
+			_ = sleep.For(ctx, 100*time.Millisecond) // out of local ports
 			continue
 		}
 		hangUp := context.AfterFunc(ctx, func() { _ = conn.Close() })

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 // An openLoopConfig configures the open-loop load generator, which sends at a fixed rate whether or not
@@ -172,7 +174,7 @@ func sleepIfActive(ctx context.Context, length time.Duration) bool {
 	if length < time.Millisecond {
 		return ctx.Err() == nil
 	}
-	return sleep(ctx, length) == nil
+	return sleep.For(ctx, length) == nil
 }
 
 // sendRequest sends one request. wait is the response's Retry-After.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // The plot shows median latency against throughput, on logarithmic axes. Each product's line
@@ -102,10 +104,12 @@ func plotStyle(products int) string {
 
 func drawAxes(b *strings.Builder, x, y axis) {
 	for _, mark := range ticksBetween(x.low, x.high) {
-		fmt.Fprintf(b, `<path class="grid" d="M%.1f %dV%d"/><text class="soft" text-anchor="middle" x="%.1f" y="%d">%s</text>`+"\n", x.coordinate(mark), plotTop, plotBottom, x.coordinate(mark), plotBottom+18, formatThousands(mark))
+		fmt.Fprintf(b, `<path class="grid" d="M%.1f %dV%d"/><text class="soft" text-anchor="middle" x="%.1f" y="%d">%s</text>`+"\n",
+			x.coordinate(mark), plotTop, plotBottom, x.coordinate(mark), plotBottom+18, humanize.Commaf(mark))
 	}
 	for _, mark := range ticksBetween(y.low, y.high) {
-		fmt.Fprintf(b, `<path class="grid" d="M%d %.1fH%d"/><text class="soft" text-anchor="end" x="%d" y="%.1f">%s</text>`+"\n", plotLeft, y.coordinate(mark), plotRight, plotLeft-8, y.coordinate(mark)+4, formatThousands(mark))
+		fmt.Fprintf(b, `<path class="grid" d="M%d %.1fH%d"/><text class="soft" text-anchor="end" x="%d" y="%.1f">%s</text>`+"\n",
+			plotLeft, y.coordinate(mark), plotRight, plotLeft-8, y.coordinate(mark)+4, humanize.Commaf(mark))
 	}
 	fmt.Fprintf(b, `<text class="soft" text-anchor="end" x="%d" y="%d">conversations a second</text>`+"\n", plotRight, plotBottom+38)
 	fmt.Fprintf(b, `<text class="soft" x="%d" y="%d">median latency in ms; points are labelled with the number of connections</text>`+"\n", plotLeft-40, plotTop-14)
@@ -119,14 +123,4 @@ func drawLine(b *strings.Builder, class int, line []productResult, x, y axis) {
 		fmt.Fprintf(&points, `<circle cx="%.1f" cy="%.1f" r="4"/><text stroke="none" font-size="11" x="%.1f" y="%.1f">%d</text>`, px, py, px+7, py+11, f.connections)
 	}
 	fmt.Fprintf(b, `<g class="c%d"><path class="line" style="fill:none" d="%s"/>%s</g>`+"\n", class, path.String(), points.String())
-}
-
-// formatThousands writes 10000 as 10,000.
-func formatThousands(n float64) string {
-	text := fmt.Sprint(n)
-	if n < 1000 {
-		return text
-	}
-	text = fmt.Sprintf("%.0f", n)
-	return text[:len(text)-3] + "," + text[len(text)-3:]
 }

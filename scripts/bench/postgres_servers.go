@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 // standbys is the number of PostgreSQL standbys. One must sync each commit before the response,
@@ -125,7 +127,7 @@ func (s *postgresServers) start(ctx context.Context, i int) error {
 		if err == nil {
 			return c.Close(ctx)
 		}
-		if sleep(ctx, 50*time.Millisecond) != nil {
+		if sleep.For(ctx, 50*time.Millisecond) != nil {
 			return fmt.Errorf("%w\n%s", err, one.logTail())
 		}
 	}
@@ -149,7 +151,7 @@ func (s *postgresServers) requireSyncReplication(ctx context.Context) error {
 		if err := c.QueryRow(ctx, "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'").Scan(&following); err != nil {
 			return fmt.Errorf("wait for the standbys: %w", err)
 		}
-		if err := sleep(ctx, 50*time.Millisecond); err != nil {
+		if err := sleep.For(ctx, 50*time.Millisecond); err != nil {
 			return fmt.Errorf("wait for the standbys: %w", err)
 		}
 	}

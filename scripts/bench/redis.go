@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 // redis is a single server that syncs its log before it responds.
@@ -57,7 +59,7 @@ func startRedis(ctx context.Context, dir string, port int) (*redis, error) {
 		if err == nil {
 			return r, nil
 		}
-		if sleep(ctx, 50*time.Millisecond) != nil {
+		if sleep.For(ctx, 50*time.Millisecond) != nil {
 			s.kill()
 			return nil, fmt.Errorf("redis did not start: %w\n%s", err, s.logTail())
 		}

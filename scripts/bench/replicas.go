@@ -10,6 +10,8 @@ import (
 	"runtime"
 	"strconv"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 // replicas are read replicas pinned to their own CPUs, to approximate separate machines. They
@@ -60,7 +62,7 @@ func (r *replicas) add(ctx context.Context, c *devCluster, dir string, port int)
 	defer cancel()
 	var output []byte
 	for !respondsOK(ctx, "http://"+api+"/readyz") {
-		if err := sleep(ctx, 500*time.Millisecond); err != nil {
+		if err := sleep.For(ctx, 500*time.Millisecond); err != nil {
 			return fmt.Errorf("add read replica %s: %w\n%s%s", id, err, output, s.logTail())
 		}
 		// The command fails until the node listens, and is safe to retry.

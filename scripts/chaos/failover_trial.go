@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/chaos/links"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
@@ -39,7 +40,7 @@ func (t failoverTrial) measureRound(ctx context.Context) (gaps []time.Duration, 
 	for i, at := range survivors {
 		writers.Go(func() { gaps[i] = t.writeUntilRecovered(ctx, at, injected) })
 	}
-	_ = sleep(ctx, failoverWarmUp) // reported below
+	_ = sleep.For(ctx, failoverWarmUp) // reported below
 	heal, err := t.cutOffLeader(nodes)
 	close(injected)
 	writers.Wait()
@@ -63,7 +64,7 @@ func (t failoverTrial) restoreCluster(ctx context.Context) ([]int, error) {
 			return nil, err
 		}
 	}
-	_ = sleep(ctx, failoverSettleTime) // a cancelled run finds no leader
+	_ = sleep.For(ctx, failoverSettleTime) // a cancelled run finds no leader
 	nodes, _ := t.readLeadership(ctx)
 	if nodes == nil {
 		return nil, errors.New("the cluster has no leader before the fault")

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
@@ -123,7 +124,7 @@ func (b *grayBenchmark) runTrials(ctx context.Context) ([]grayRow, error) {
 			*j.result, errs[at] = b.runTrial(ctx, j.product, j.fault)
 			<-slots
 		})
-		if sleep(ctx, 2*time.Second) != nil { // clusters that start together would take the CPU from running trials
+		if sleep.For(ctx, 2*time.Second) != nil { // clusters that start together would take the CPU from running trials
 			break
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
@@ -123,7 +124,7 @@ func (t *grayTrial) startProbes(ctx context.Context) (stop func()) {
 func (t *grayTrial) measure(ctx context.Context) (_ *grayResult, err error) {
 	stopProbes := t.startProbes(ctx)
 	defer stopProbes()
-	_ = sleep(ctx, grayWarmUp) // the caller notices cancellation
+	_ = sleep.For(ctx, grayWarmUp) // the caller notices cancellation
 	nodes, firstTerm := t.readLeadership(ctx)
 	if nodes == nil {
 		return nil, errors.New("the cluster has no leader before the fault")
@@ -135,7 +136,7 @@ func (t *grayTrial) measure(ctx context.Context) (_ *grayResult, err error) {
 	}
 	t.injectedAt = time.Now()
 	fromUs := t.elapsedUs()
-	_ = sleep(ctx, t.length)
+	_ = sleep.For(ctx, t.length)
 	var deliveryDelay time.Duration
 	if t.fault.BlocksWebhooks {
 		deliveryDelay = t.awaitDelivery(ctx, fromUs)
@@ -174,10 +175,10 @@ func (t *grayTrial) readLeadership(ctx context.Context) (nodes []int, highestTer
 // awaitDelivery returns how long after fromUs webhook delivery resumed, or notRecovered.
 func (t *grayTrial) awaitDelivery(ctx context.Context, fromUs int64) time.Duration {
 	const inFlightUs = 1e6 // a request sent before the fault may be recorded this much later
-	for time.Since(t.injectedAt) < gray.DeliveryTarget*4/3 && sleep(ctx, pollInterval) == nil {
+	for time.Since(t.injectedAt) < gray.DeliveryTarget*4/3 && sleep.For(ctx, pollInterval) == nil {
 		deliveries := t.writer.Activity().Deliveries
 		if at := slices.IndexFunc(deliveries, func(d history.Delivery) bool { return d.AtUs > fromUs+inFlightUs }); at >= 0 {
-			_ = sleep(ctx, 2*stableTime) // writes must also recover from the leader change
+			_ = sleep.For(ctx, 2*stableTime) // writes must also recover from the leader change
 			return time.Duration(deliveries[at].AtUs-fromUs) * time.Microsecond
 		}
 	}

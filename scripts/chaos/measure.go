@@ -12,6 +12,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/measure"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
@@ -167,10 +168,10 @@ func (m *measurement) runPhases(ctx context.Context) (*measure.RequestLog, error
 	sending, enough := context.WithCancel(ctx)
 	defer enough()
 	requests, wait := measure.StartRequests(sending, places, m.rate)
-	_ = sleep(ctx, settleTime) // the next sleep reports cancellation
-	err := m.runPhase(requests, "steady", func() error { return sleep(ctx, m.length) })
+	_ = sleep.For(ctx, settleTime) // the next sleep reports cancellation
+	err := m.runPhase(requests, "steady", func() error { return sleep.For(ctx, m.length) })
 	if fault := regionFaults[m.fault]; err == nil && fault != nil {
-		err = errors.Join(sleep(ctx, settleTime), fault(ctx, m, requests))
+		err = errors.Join(sleep.For(ctx, settleTime), fault(ctx, m, requests))
 	}
 	enough()
 	wait()
@@ -183,15 +184,6 @@ func (m *measurement) runPhase(requests *measure.RequestLog, name string, act fu
 	err := act()
 	m.phases = append(m.phases, phase{name, from, requests.Elapsed()})
 	return err
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // print prints the results, with the command line and the hardware.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/chaos/links"
 	"github.com/rondohq/rondo/scripts/chaos/measure"
 )
@@ -32,22 +33,23 @@ func isolateLeaderRegion(ctx context.Context, m *measurement, requests *measure.
 	}
 	region := m.testbed.Regions.RegionOf(leader)
 	relieve := m.testbed.Regions.DegradeLink(region, links.LinkFault{DropInbound: true, DropOutbound: true})
-	err := m.runPhase(requests, fmt.Sprintf("region%d, with the leader %s, is isolated", region+1, names[leader]), func() error { return sleep(ctx, m.length) })
+	err := m.runPhase(requests, fmt.Sprintf("region%d, with the leader %s, is isolated", region+1, names[leader]),
+		func() error { return sleep.For(ctx, m.length) })
 	relieve()
 	if err != nil {
 		return err
 	}
-	return m.runPhase(requests, "healed", func() error { return sleep(ctx, m.length) })
+	return m.runPhase(requests, "healed", func() error { return sleep.For(ctx, m.length) })
 }
 
 // doubleRoundTripTimes doubles all round-trip times, as when traffic is rerouted after a link failure, then
 // restores them.
 func doubleRoundTripTimes(ctx context.Context, m *measurement, requests *measure.RequestLog) error {
 	m.testbed.Regions.ScaleRoundTripTimes(2)
-	err := m.runPhase(requests, "round-trip times doubled", func() error { return sleep(ctx, m.length) })
+	err := m.runPhase(requests, "round-trip times doubled", func() error { return sleep.For(ctx, m.length) })
 	m.testbed.Regions.ScaleRoundTripTimes(1)
 	if err != nil {
 		return err
 	}
-	return m.runPhase(requests, "round-trip times restored", func() error { return sleep(ctx, m.length) })
+	return m.runPhase(requests, "round-trip times restored", func() error { return sleep.For(ctx, m.length) })
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/chaos/links"
 	"github.com/rondohq/rondo/scripts/chaos/measure"
 )
@@ -59,7 +60,7 @@ func (m *measurement) awaitCatchUp(ctx context.Context, requests *measure.Reques
 		if err == nil && len(goals)%10 == 0 {
 			fmt.Printf("%6.1fs  %s has applied %d of %d entries\n", requests.Elapsed().Seconds(), m.testbed.ID(at), there.Index, here.Index)
 		}
-		if err := sleep(ctx, time.Second); err != nil {
+		if err := sleep.For(ctx, time.Second); err != nil {
 			return err
 		}
 	}

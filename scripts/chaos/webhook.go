@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
@@ -56,7 +57,7 @@ func (a apiClient) createWebhook(ctx context.Context, bed *testbed.Testbed, rece
 // awaitDeliveries waits until the receiver has the given events, or delivery stalls.
 func awaitDeliveries(ctx context.Context, receiver *workload.Receiver, ids []string) {
 	lastProgress := time.Now()
-	for len(ids) > 0 && time.Since(lastProgress) < deliveryStallTimeout && sleep(ctx, pollInterval) == nil {
+	for len(ids) > 0 && time.Since(lastProgress) < deliveryStallTimeout && sleep.For(ctx, pollInterval) == nil {
 		before := len(ids)
 		ids = slices.DeleteFunc(ids, receiver.HasAccepted)
 		if len(ids) < before {
@@ -75,7 +76,7 @@ func (a apiClient) awaitEmptyBacklog(ctx context.Context, server string) {
 		if a.getJSON(ctx, server+webhookPath, &webhook) == nil && webhook.Deliveries.Waiting == 0 {
 			return
 		}
-		_ = sleep(ctx, pollInterval) // the loop checks ctx
+		_ = sleep.For(ctx, pollInterval) // the loop checks ctx
 	}
 }
 

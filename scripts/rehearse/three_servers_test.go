@@ -23,6 +23,7 @@ const (
 	awaitTolerance  = "sudo rondo cluster status --check --may-fail 1 --wait 2m"
 )
 
+// TestOneServerGrowsToThree cuts the power of each server behind a floating address, with Pebble, keepalived and Chromium.
 func TestOneServerGrowsToThree(t *testing.T) {
 	tier.Require(t, tier.All)
 	const certificateLifetime = time.Minute

@@ -22,6 +22,9 @@ const shellWordPackage = "fsm/shellword"
 // quorumPackage likewise knows nothing of Rondo. The status and voter placement must count failures alike.
 const quorumPackage = "cluster/quorum"
 
+// sleepPackage likewise knows nothing of Rondo. Every layer that may read a clock can use it.
+const sleepPackage = "cluster/sleep"
+
 // importTable defines the layers: rotation <- fsm <- cluster and httpapi <- cmd. The row of the
 // longest matching directory applies.
 var importTable = map[string]importRow{
@@ -56,6 +59,7 @@ var importTable = map[string]importRow{
 	"cluster/wire":            {tests: []string{"cluster/sim"}},
 	atomicFilePackage:         {},
 	quorumPackage:             {},
+	sleepPackage:              {},
 	"cluster/gossip":          {},
 	"cluster/stopwatch":       {},
 	"cluster/sim":             {tests: []string{"cluster/...", "fsm/...", "rotation"}},
@@ -160,6 +164,9 @@ func allowedImports(f *sourceFile) (name string, allowed []string) {
 	}
 	if len(row.code) > 0 {
 		allowed = append(allowed, shellWordPackage)
+	}
+	if len(row.code) > 0 && f.topLevelDir() != "fsm" {
+		allowed = append(allowed, sleepPackage)
 	}
 	// Like tests, the OpenAPI generator is not linked into the binary.
 	if f.test || bytes.HasPrefix(f.source, []byte("//go:build openapi\n")) {

@@ -21,8 +21,8 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cluster/storage"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/scripts/tier"
 )
@@ -181,7 +181,7 @@ func (c *siteCluster) startCustomers() (stop func() int) {
 	total := make(chan int, 1)
 	go func() {
 		count := 0
-		for ; ctx.Err() == nil; cli.Sleep(ctx, 20*time.Millisecond) {
+		for ; ctx.Err() == nil; sleep.For(ctx, 20*time.Millisecond) {
 			if _, _, err := sendFirstMessage(ctx, api, count); err == nil {
 				count++
 			}
@@ -284,7 +284,7 @@ func TestTwoSitesPage(t *testing.T) {
 func runTwoSitesPage(t *testing.T, random *rand.Rand) {
 	c := startSiteCluster(t, "a", "a", "a", "b", "b", "b")
 	siteA, founder := c.machines[:3], c.machines[3+random.IntN(3)]
-	pause := func() { cli.Sleep(t.Context(), time.Duration(random.IntN(1500))*time.Millisecond) }
+	pause := func() { sleep.For(t.Context(), time.Duration(random.IntN(1500))*time.Millisecond) }
 	stopCustomers := c.startCustomers()
 	for _, title := range []string{"Set up", "Planned switchover", "Set up"} {
 		c.machines[random.IntN(6)].runPageCommands(twoSitesCommands(t, title)[0]...)

@@ -115,7 +115,7 @@ func Parse(text string) (Filter, error) {
 	given := map[string]string{}
 	for _, name := range slices.Sorted(keys(values)) {
 		if len(values[name]) > 1 {
-			return nil, FieldError{truncate(name), "duplicate", "give this field once, and separate its values with commas"}
+			return nil, FieldError{store.TruncateText(name), "duplicate", "give this field once, and separate its values with commas"}
 		}
 		given[name] = values[name][0]
 	}
@@ -127,7 +127,7 @@ func FromFields(given map[string]string) (Filter, error) {
 	f := Filter{}
 	for _, name := range slices.Sorted(keys(given)) {
 		if !slices.Contains(fields, name) {
-			return nil, FieldError{truncate(name), "unknown_parameter", "unknown filter; the filters are " + strings.Join(fields, ", ")}
+			return nil, FieldError{store.TruncateText(name), "unknown_parameter", "unknown filter; the filters are " + strings.Join(fields, ", ")}
 		}
 		list := strings.Split(given[name], ",")
 		slices.Sort(list)
@@ -159,14 +159,14 @@ func validateValue(field, value string) (code, detail string) {
 	}
 	if known := enumerations[field]; known != nil {
 		if !slices.Contains(known, value) {
-			return "unknown_value", fmt.Sprintf("%q is not one of %s", truncate(value), strings.Join(known, ", "))
+			return "unknown_value", fmt.Sprintf("%q is not one of %s", store.TruncateText(value), strings.Join(known, ", "))
 		}
 		return "", ""
 	}
 	switch field {
 	case Priority:
 		if len(value) != 1 || value[0] < '0' || value[0] > '9' {
-			return "unknown_value", fmt.Sprintf("%q is not a number from 0 to 9", truncate(value))
+			return "unknown_value", fmt.Sprintf("%q is not a number from 0 to 9", store.TruncateText(value))
 		}
 	case OpenedAfter, OpenedBefore, ReturnedAfter:
 		if _, err := ParseTime(value, time.Time{}); err != nil {
@@ -174,7 +174,8 @@ func validateValue(field, value string) (code, detail string) {
 		}
 	default:
 		if !isID(value) {
-			return "format", fmt.Sprintf("%q is not a valid id: use at most 128 letters, digits and . _ : @ + -, and separate ids with commas", truncate(value))
+			return "format", fmt.Sprintf("%q is not a valid id: use at most 128 letters, digits and . _ : @ + -, and separate ids with commas",
+				store.TruncateText(value))
 		}
 	}
 	return "", ""
@@ -193,7 +194,8 @@ func ParseTime(value string, now time.Time) (time.Time, error) {
 			return now.Add(-time.Duration(count) * unit), nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-11-21T09:00:00Z nor an age such as 30m, 2h or 7d, at most 36500d", truncate(value))
+	return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-11-21T09:00:00Z nor an age such as 30m, 2h or 7d, at most 36500d",
+		store.TruncateText(value))
 }
 
 const maxAge = 36500 * 24 * time.Hour
@@ -248,13 +250,4 @@ func isID(s string) bool {
 		}
 	}
 	return s != "" && len(s) <= most
-}
-
-// truncate shortens client input for an error message.
-func truncate(s string) string {
-	const most = 40
-	if len(s) <= most {
-		return s
-	}
-	return strings.ToValidUTF8(s[:most], "") + "..."
 }

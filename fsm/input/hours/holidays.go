@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Limits of a calendar file.
@@ -148,7 +150,7 @@ func (e *calendarEvent) holidays(opts HolidayOptions, r *recurrenceExpander) (da
 		return nil, nil
 	}
 	if word, out := e.matchingWord(opts.Except); out {
-		return nil, skip(days[0].Date, fmt.Sprintf("excluded by %q", truncateForMessage(word)))
+		return nil, skip(days[0].Date, fmt.Sprintf("excluded by %q", store.TruncateText(word)))
 	}
 	if _, in := e.matchingWord(opts.Only); !in && len(opts.Only) > 0 {
 		return nil, skip(days[0].Date, "the event contains none of the required words")

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A contentLine is one line of a calendar file, unfolded.
@@ -186,7 +188,8 @@ func parseCalendarEvents(lines []contentLine) (events []calendarEvent, err error
 			}
 		case l.name == "END":
 			if open[len(open)-1] != kind {
-				return nil, &LineError{l.number, fmt.Sprintf("found END:%s, but %s is still open", truncateForMessage(kind), truncateForMessage(open[len(open)-1]))}
+				return nil, &LineError{l.number,
+					fmt.Sprintf("found END:%s, but %s is still open", store.TruncateText(kind), store.TruncateText(open[len(open)-1]))}
 			}
 			open = open[:len(open)-1]
 		case len(open) == 2 && open[1] == "VEVENT":
@@ -195,7 +198,8 @@ func parseCalendarEvents(lines []contentLine) (events []calendarEvent, err error
 		}
 	}
 	if len(open) > 0 {
-		return nil, &LineError{lines[len(lines)-1].number, fmt.Sprintf("the file ends before END:%s; check that it is complete", truncateForMessage(open[len(open)-1]))}
+		return nil, &LineError{lines[len(lines)-1].number,
+			fmt.Sprintf("the file ends before END:%s; check that it is complete", store.TruncateText(open[len(open)-1]))}
 	}
 	if len(lines) == 0 {
 		return nil, &LineError{1, "the file is empty"}
@@ -259,13 +263,6 @@ func unescapeText(text string) string {
 func truncateTo(text string, limit int) string {
 	if runes := []rune(text); len(runes) > limit {
 		text = strings.TrimSpace(string(runes[:limit]))
-	}
-	return text
-}
-
-func truncateForMessage(text string) string {
-	if runes := []rune(text); len(runes) > 40 {
-		return string(runes[:40]) + "..."
 	}
 	return text
 }

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var errNotAllDay = errors.New("the event has a time of day; only all-day events are imported")
@@ -32,7 +34,7 @@ func parseICSTime(l contentLine, value string) (s icsTime, err error) {
 	text, utc := strings.CutSuffix(value, "Z")
 	s.wallClock, err = time.Parse(layout, text)
 	if err != nil || s.wallClock.Year() < 1900 {
-		return s, fmt.Errorf("%q, not a date", truncateForMessage(value))
+		return s, fmt.Errorf("%q, not a date", store.TruncateText(value))
 	}
 	if utc && !s.date {
 		s.zone = time.UTC
@@ -138,7 +140,7 @@ func parseDuration(text string) (length time.Duration, err error) {
 	}
 	parts := duration.FindStringSubmatch(text)
 	if parts == nil {
-		return 0, fmt.Errorf("DURATION is %q, not a duration such as P3D", truncateForMessage(text))
+		return 0, fmt.Errorf("DURATION is %q, not a duration such as P3D", store.TruncateText(text))
 	}
 	for i, unit := range []time.Duration{7 * 24 * time.Hour, 24 * time.Hour, time.Hour, time.Minute, time.Second} {
 		number, _ := strconv.Atoi(parts[1+i]) // an omitted part is 0

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/teambition/rrule-go"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // isRecurring reports whether the event can have more than one occurrence.
@@ -103,7 +105,7 @@ func (r *recurrenceExpander) expandDates(rule string, begin contentLine, first, 
 func dateAt(day int) time.Time { return time.Unix(int64(day)*86400, 0).UTC() }
 
 func unsupportedRuleError(rule string) error {
-	return fmt.Errorf("the recurrence rule %q is not supported", truncateForMessage(rule))
+	return fmt.Errorf("the recurrence rule %q is not supported", store.TruncateText(rule))
 }
 
 // parseAllDayRecurrence parses the recurrence rule of an all-day event.
@@ -122,7 +124,7 @@ func parseAllDayRecurrence(rule string, begin contentLine, zone *time.Location) 
 		case "BYHOUR", "BYMINUTE", "BYSECOND", "SKIP": // all-day events have no time, and invalid dates are always skipped
 		case "RSCALE":
 			if value != "GREGORIAN" {
-				return nil, fmt.Errorf("recurrence in the %s calendar is not supported", truncateForMessage(value))
+				return nil, fmt.Errorf("recurrence in the %s calendar is not supported", store.TruncateText(value))
 			}
 		default:
 			parts = append(parts, part)
@@ -136,7 +138,8 @@ func parseAllDayRecurrence(rule string, begin contentLine, zone *time.Location) 
 		options.Until = dateAt(lastRecurrenceDay(*until, begin, zone))
 	}
 	if options.Freq >= rrule.WEEKLY && options.Count == 0 && until == nil {
-		return nil, fmt.Errorf("the recurrence rule %q has no end; use the weekly hours for anything that repeats every week", truncateForMessage(rule))
+		return nil, fmt.Errorf("the recurrence rule %q has no end; use the weekly hours for anything that repeats every week",
+			store.TruncateText(rule))
 	}
 	return options, nil
 }

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The years for which the rules of a VTIMEZONE are expanded.
@@ -92,13 +94,13 @@ func (z *fileZones) find(name string) (*time.Location, error) {
 	if zone, err := LoadZone(name); err == nil {
 		return zone, nil
 	}
-	failure := fmt.Errorf("in the unknown time zone %q; export the calendar with its time zones", truncateName(name))
+	failure := fmt.Errorf("in the unknown time zone %q; export the calendar with its time zones", store.TruncateText(name))
 	if list := z.defined[name]; len(list) > 0 {
 		zone, err := buildZone(name, list)
 		if err == nil {
 			return zone, nil
 		}
-		failure = fmt.Errorf("in the time zone %q, whose VTIMEZONE %w", truncateName(name), err)
+		failure = fmt.Errorf("in the time zone %q, whose VTIMEZONE %w", store.TruncateText(name), err)
 	}
 	if iana, known := windowsZones[name]; known {
 		return LoadZone(iana)
@@ -167,7 +169,7 @@ func parseUTCOffset(text string) (int, error) {
 			return seconds, nil
 		}
 	}
-	return 0, fmt.Errorf("has the invalid offset %q", truncateForMessage(text))
+	return 0, fmt.Errorf("has the invalid offset %q", store.TruncateText(text))
 }
 
 const localLayout = "20060102T150405"
@@ -177,7 +179,7 @@ func (o observance) startTimes(from int) (list []time.Time, err error) {
 	for _, text := range append([]string{o.start}, o.extraDates...) {
 		at, err := time.Parse(localLayout, strings.TrimSuffix(text, "Z"))
 		if err != nil {
-			return nil, fmt.Errorf("has the invalid start %q", truncateForMessage(text))
+			return nil, fmt.Errorf("has the invalid start %q", store.TruncateText(text))
 		}
 		list = append(list, at)
 	}
@@ -187,7 +189,7 @@ func (o observance) startTimes(from int) (list []time.Time, err error) {
 	first := list[0]
 	rule, err := parseYearlyRule(o.rule, first, from)
 	if err != nil {
-		return nil, fmt.Errorf("has the unsupported rule %q", truncateForMessage(o.rule))
+		return nil, fmt.Errorf("has the unsupported rule %q", store.TruncateText(o.rule))
 	}
 	for year := max(first.Year(), firstZoneYear); year <= lastZoneYear; year++ {
 		at := time.Date(year, rule.month, 1, first.Hour(), first.Minute(), first.Second(), 0, time.UTC)

@@ -87,7 +87,7 @@ func LoadZone(name string) (*time.Location, error) {
 			return load(f)
 		}
 	}
-	return nil, &UnknownZoneError{truncateName(name), suggestZones(files, name)}
+	return nil, &UnknownZoneError{store.TruncateText(name), suggestZones(files, name)}
 }
 
 func load(f *zip.File) (*time.Location, error) {
@@ -112,13 +112,6 @@ func parseAndCacheZone(name string, data []byte) (*time.Location, error) {
 }
 
 const maxZoneBytes = 64
-
-func truncateName(name string) string {
-	if len(name) > maxZoneBytes {
-		return strings.ToValidUTF8(name[:maxZoneBytes], "") + "..."
-	}
-	return name
-}
 
 // suggestZones returns the closest zone names, matching on the city first.
 func suggestZones(files *zip.Reader, name string) []string {

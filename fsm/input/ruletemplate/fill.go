@@ -179,7 +179,7 @@ func (p Parameter) parse(text string) (value any, code, detail string) {
 }
 
 func describeInvalidID(text string) string {
-	return fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", truncate(text), store.MaxIDBytes)
+	return fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", store.TruncateText(text), store.MaxIDBytes)
 }
 
 // parseTeams rejects the keys that are not countries, because nothing else could match them.
@@ -195,7 +195,7 @@ func (p Parameter) parseTeams(text string) (value any, code, detail string) {
 func parseNumber(text string, minimum, maximum uint64) (value any, code, detail string) {
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || n < minimum || n > maximum {
-		return nil, "out_of_range", fmt.Sprintf("%q is not a whole number from %d to %d", truncate(text), minimum, maximum)
+		return nil, "out_of_range", fmt.Sprintf("%q is not a whole number from %d to %d", store.TruncateText(text), minimum, maximum)
 	}
 	return n, "", ""
 }
@@ -219,14 +219,15 @@ func parsePairs(text string) (value any, code, detail string) {
 	for word := range strings.SplitSeq(text, ",") {
 		at := strings.LastIndex(word, "=")
 		if at < 0 {
-			return nil, "format", fmt.Sprintf("%q is not a pair: use the form de=support-de, and separate pairs with commas", truncate(word))
+			return nil, "format", fmt.Sprintf("%q is not a pair: use the form de=support-de, and separate pairs with commas",
+				store.TruncateText(word))
 		}
 		p := pair{strings.TrimSpace(word[:at]), strings.TrimSpace(word[at+1:])}
 		switch {
 		case p.key == "" || idErrorCode(p.value) != "":
-			return nil, "format", fmt.Sprintf("%q is not a value=team pair: use the form de=support-de", truncate(word))
+			return nil, "format", fmt.Sprintf("%q is not a value=team pair: use the form de=support-de", store.TruncateText(word))
 		case slices.ContainsFunc(pairs, func(q pair) bool { return q.key == p.key }):
-			return nil, "duplicate", fmt.Sprintf("%q appears twice", truncate(p.key))
+			return nil, "duplicate", fmt.Sprintf("%q appears twice", store.TruncateText(p.key))
 		}
 		pairs = append(pairs, p)
 	}
@@ -244,14 +245,6 @@ func idErrorCode(id string) string {
 		return "characters"
 	}
 	return ""
-}
-
-func truncate(s string) string {
-	const enough = 40
-	if len(s) <= enough {
-		return s
-	}
-	return strings.ToValidUTF8(s[:enough], "") + "..."
 }
 
 const (

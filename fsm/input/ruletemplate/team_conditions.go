@@ -110,11 +110,12 @@ func (p Parameter) distinctByReading(pairs []pair) (distinct []pair, problem str
 		at := slices.IndexFunc(distinct, func(earlier pair) bool { return read(earlier.key) == code })
 		switch {
 		case code == "":
-			return nil, fmt.Sprintf("%q is not a known %s: use its code or its name", truncate(entry.key), p.ReadAs)
+			return nil, fmt.Sprintf("%q is not a known %s: use its code or its name", store.TruncateText(entry.key), p.ReadAs)
 		case at < 0:
 			distinct = append(distinct, entry)
 		case distinct[at].value != entry.value:
-			return nil, fmt.Sprintf("%q and %q are the same %s: give it one team", truncate(distinct[at].key), truncate(entry.key), p.ReadAs)
+			return nil, fmt.Sprintf("%q and %q are the same %s: give it one team",
+				store.TruncateText(distinct[at].key), store.TruncateText(entry.key), p.ReadAs)
 		}
 	}
 	return distinct, ""

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -117,7 +119,7 @@ func formatTags(names []string) string {
 	if len(names) == 1 {
 		return "Tag " + names[0]
 	}
-	return "Tags " + joinWithAnd(names)
+	return "Tags " + english.WordSeries(names, "and")
 }
 
 // runRuleName names the rule of a run.

@@ -44,15 +44,6 @@ func formatRelativeTo(ms, nowMs int64) string {
 	return t.Format(dayLayout + " 15:04")
 }
 
-// joinWithAnd joins parts as "a, b and c".
-func joinWithAnd(parts []string) string {
-	if len(parts) < 2 {
-		return strings.Join(parts, "")
-	}
-	last := len(parts) - 1
-	return strings.Join(parts[:last], ", ") + " and " + parts[last]
-}
-
 const hiddenAgentName = "a hidden agent"
 
 // agentName returns an agent's name, followed by the id if another agent has the same name.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -101,15 +103,8 @@ func formatDuration(ms int64) string {
 		name string
 	}{{24 * time.Hour, "day"}, {time.Hour, "hour"}, {time.Minute, "minute"}} {
 		if n := ms / unit.of.Milliseconds(); n > 0 && ms%unit.of.Milliseconds() == 0 {
-			return pluralize(n, unit.name)
+			return english.Plural(int(n), unit.name, "")
 		}
 	}
-	return pluralize(ms/1000, "second")
-}
-
-func pluralize(n int64, unit string) string {
-	if n == 1 {
-		return "1 " + unit
-	}
-	return fmt.Sprintf("%d %ss", n, unit)
+	return english.Plural(int(ms/1000), "second", "")
 }

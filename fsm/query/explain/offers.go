@@ -1,6 +1,10 @@
 package explain
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"github.com/dustin/go-humanize/english"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // Explanations of offers and their outcomes.
 
@@ -99,7 +103,8 @@ func (s explainer) describePauseAfterOffer() string {
 			break
 		}
 		if rec.Agent == s.rec.Agent && rec.PausesAgent() {
-			return " " + agentName(s.state, rec.Agent) + " was paused after missing " + pluralize(int64(s.team.Rotation.PauseAfterMissed), "offer") + "."
+			return " " + agentName(s.state, rec.Agent) + " was paused after missing " +
+				english.Plural(int(s.team.Rotation.PauseAfterMissed), "offer", "") + "."
 		}
 	}
 	return ""

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -44,9 +46,9 @@ func (s explainer) listSkipped() (who string, n uint32) {
 		}
 	}
 	if more > 0 {
-		parts = append(parts, fmt.Sprintf("%d more (%s)", more, joinWithAnd(counts)))
+		parts = append(parts, fmt.Sprintf("%d more (%s)", more, english.WordSeries(counts, "and")))
 	}
-	return joinWithAnd(parts), max(n, uint32(len(s.decision.Skipped)))
+	return english.WordSeries(parts, "and"), max(n, uint32(len(s.decision.Skipped)))
 }
 
 // skipReason returns the skip reason. For a status that has not changed since, it adds when that

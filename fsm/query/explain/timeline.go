@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -224,7 +226,7 @@ func (s explainer) briefSkipped() string {
 	}
 	shown := s.decision.Skipped[:min(maxListed, len(s.decision.Skipped))]
 	if len(shown) == 0 {
-		return "Skipped " + pluralize(int64(total), "agent") + "."
+		return "Skipped " + english.Plural(int(total), "agent", "") + "."
 	}
 	var names []string
 	for i, p := range shown {

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -63,7 +65,7 @@ func describeRelaxation(s explainer) string {
 	if len(skills) == 0 {
 		return "Requirement relaxed after waiting: no skill is required any more."
 	}
-	return "Requirement relaxed after waiting: it now requires " + joinWithAnd(skills) + "."
+	return "Requirement relaxed after waiting: it now requires " + english.WordSeries(skills, "and") + "."
 }
 
 // describeRequirements describes the conversation's requirements.
@@ -83,7 +85,7 @@ func describeRequirements(s explainer) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	return "Only agents who " + joinWithAnd(parts) + " were eligible; they have a separate rotation."
+	return "Only agents who " + english.WordSeries(parts, "and") + " were eligible; they have a separate rotation."
 }
 
 // describeUnmetRequirements lists the requirements that agent does not meet, judged by the agent's current settings.
@@ -94,7 +96,7 @@ func (s explainer) describeUnmetRequirements(agent store.Agent) string {
 			parts = append(parts, lacks)
 		}
 	}
-	return joinWithAnd(parts)
+	return english.WordSeries(parts, "and")
 }
 
 // describeLastTurn describes the cursor before the decision. In a team that requires acceptance, every

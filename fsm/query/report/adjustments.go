@@ -3,6 +3,8 @@ package report
 import (
 	"fmt"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -38,7 +40,7 @@ func (l *EventLedger) addAdjustment(s *store.State, id store.RecordID) {
 // Phrase describes the adjustment, such as "3 turns credited (trade fair)".
 func (a TurnAdjustment) Phrase() string {
 	verb := map[string]string{"credit": "credited", "skip": "debited", "credit_cancelled": "of credit cancelled", "skip_cancelled": "of debit cancelled"}
-	phrase := pluralize(max(a.Turns, -a.Turns), "turn") + " " + verb[a.Kind]
+	phrase := english.Plural(max(a.Turns, -a.Turns), "turn", "") + " " + verb[a.Kind]
 	if a.Reason == "" {
 		return phrase
 	}

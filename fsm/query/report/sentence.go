@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -47,9 +49,9 @@ func (s AgentTurns) describeWork() string {
 		return fmt.Sprintf("kept %d outside the rotation", work.Kept)
 	case work.Difference == 0 && work.PassedOn > 0 && extraTurns > 0: // the agent had more to choose from
 		return fmt.Sprintf("kept %d, which is %s, but took %s and passed on %d",
-			work.Kept, share, pluralize(extraTurns, "extra turn"), work.PassedOn)
+			work.Kept, share, english.Plural(extraTurns, "extra turn", ""), work.PassedOn)
 	case work.Difference == 0 && extraTurns > 0 && !work.Strategy.PicksLowest():
-		return fmt.Sprintf("kept %d, which is %s, but took %s", work.Kept, share, pluralize(extraTurns, "extra turn"))
+		return fmt.Sprintf("kept %d, which is %s, but took %s", work.Kept, share, english.Plural(extraTurns, "extra turn", ""))
 	case work.Difference == 0 && work.Kept == 0 && work.Share > 0:
 		return "kept 0, which is less than 1 below " + share
 	case work.Difference == 0:
@@ -85,7 +87,7 @@ func (s AgentTurns) SentenceForAgent() (sentence string, otherCauses []string) {
 		}
 	}
 	slices.SortStableFunc(causes, func(a, b cause) int { return cmp.Compare(b.size, a.size) })
-	clauses := []string{pluralize(s.Turns, "turn"), countWithVerb(whole.Fair/100) + " due"}
+	clauses := []string{english.Plural(s.Turns, "turn", ""), countWithVerb(whole.Fair/100) + " due"}
 	if s.Work.Strategy.PicksLowest() { // no number of turns is due
 		clauses[1] = fmt.Sprintf("plain round robin would give %d", whole.Fair/100)
 	}
@@ -149,13 +151,6 @@ func countWithVerb(n int) string {
 		return "1 was"
 	}
 	return fmt.Sprintf("%d were", n)
-}
-
-func pluralize(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // roundPreservingSum rounds hundredths to integers by the largest remainder method, preserving their rounded

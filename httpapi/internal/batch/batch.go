@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
@@ -168,6 +169,6 @@ type proposalResult struct {
 
 // sleepInBatch sleeps for d, or until the batch ends.
 func sleepInBatch(ctx context.Context, d time.Duration) error {
-	rest.SleepUnlessCanceled(ctx, d)
+	sleep.For(ctx, d)
 	return context.Cause(ctx)
 }

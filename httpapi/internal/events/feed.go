@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
@@ -162,7 +163,7 @@ func (f *EventFeed) run(ctx context.Context) {
 		if !f.publishNewEvents(ctx, f.Cluster.View(0)) {
 			return
 		}
-		rest.SleepUnlessCanceled(ctx, feedPollInterval)
+		sleep.For(ctx, feedPollInterval)
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -199,7 +200,7 @@ func (f *EventFeed) publishNewEvents(ctx context.Context, v *store.State) bool {
 	}
 	between := wakeDelay(groups, len(n.events))
 	for i := 0; f.wakeGroup(ctx, n, i); i++ {
-		rest.SleepUnlessCanceled(ctx, between)
+		sleep.For(ctx, between)
 	}
 	return ctx.Err() == nil
 }

@@ -372,13 +372,3 @@ func (a *API) stateForRedaction(c *Request) *store.State {
 	}
 	return a.Auth.View()
 }
-
-// SleepUnlessCanceled blocks for d, or until ctx ends.
-func SleepUnlessCanceled(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
-}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/chaos/damage"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
@@ -72,7 +73,7 @@ func (s dataDirFaults) corruptOnlyCopyOfLogTail(who string, at int) *fault {
 		if err := s.Testbed.Kill(lagging...); err != nil {
 			return err
 		}
-		sleep(s.ctx, 500*time.Millisecond)
+		sleep.For(s.ctx, 500*time.Millisecond)
 		defer s.Testbed.Start(append(lagging, at)...)
 		return runSteps(func() error { return s.Testbed.Kill(f.nodes...) }, s.corrupt(f, at, []string{damage.LastRecord, damage.Log}))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/chaos/links"
 )
 
@@ -54,7 +55,7 @@ func (s delayFaults) delaySnapshot(replica int) *fault {
 	f.heal = func() error {
 		return runSteps(membershipFaults(s).replace(replica), func() error {
 			if len(held) > 0 {
-				sleep(s.ctx, time.Until((<-held).Add(beyondTimeout)))
+				sleep.For(s.ctx, time.Until((<-held).Add(beyondTimeout)))
 			}
 			err := s.Testbed.StallConnections(nil)
 			f.record.Missed, f.record.Outcome = copies == 0, fmt.Sprintf("the snapshot was sent %d times", copies)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
 )
@@ -41,7 +42,7 @@ func (s grayFaults) newGrayFault(chosen gray.Fault) *fault {
 		if err := s.retryStep("catch up", s.checkServingUnlessRepairIsDue, s.allNodes()...)(); err != nil {
 			return err
 		}
-		sleep(s.ctx, time.Second) // for Cluster.Leader, which lags
+		sleep.For(s.ctx, time.Second) // for Cluster.Leader, which lags
 		leader := s.leader()
 		if leader < 0 || s.isRepairDue() {
 			f.record.Missed = true
@@ -73,7 +74,7 @@ func (s grayFaults) injectGrayFault(f *fault, chosen gray.Fault, nodes []int) er
 		duration += recovery + history.ProbeTimeout
 	}
 	f.heal = func() error {
-		sleep(s.ctx, duration) // unlike f.duration, the end of the run does not cut this short
+		sleep.For(s.ctx, duration) // unlike f.duration, the end of the run does not cut this short
 		return heal()
 	}
 	return nil

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 const (
@@ -31,7 +33,7 @@ func (s faultGenerator) retryStep(what string, try func(context.Context, int) er
 		defer cancel()
 		for _, at := range nodes {
 			for err := try(ctx, at); err != nil; err = try(ctx, at) {
-				if !sleep(ctx, pollInterval) {
+				if sleep.For(ctx, pollInterval) != nil {
 					return fmt.Errorf("%w: %s did not %s within %s: %w", ErrStuck, s.Testbed.ID(at), what, stepTimeout, err)
 				}
 			}
@@ -47,7 +49,7 @@ func (s membershipFaults) changeMembership() *fault {
 	who, at := s.pickNodeToDamage()
 	f := &fault{nodes: []int{at}, inject: s.awaitOtherVoters(at)}
 	pause := func() error {
-		sleep(s.ctx, randomBetween(s.random, time.Second, 2*time.Second))
+		sleep.For(s.ctx, randomBetween(s.random, time.Second, 2*time.Second))
 		return nil
 	}
 	switch spare := s.Testbed.NodeCount(); s.random.IntN(3) {

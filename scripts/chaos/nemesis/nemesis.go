@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/scripts/chaos/gray"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
@@ -220,7 +221,7 @@ func (s *scheduler) startFault(runCtx context.Context, kind string, f *fault) bo
 	s.active = append(s.active, f)
 	go func() {
 		if f.err == nil {
-			sleep(runCtx, f.duration)
+			sleep.For(runCtx, f.duration)
 			f.err = f.heal()
 		}
 		f.record.EndUs = s.Clock()
@@ -237,16 +238,6 @@ func (s *scheduler) finishFault(f *fault) error {
 		return fmt.Errorf("%s, %s: %w", f.record.Kind, f.description, f.err)
 	}
 	return nil
-}
-
-// sleep sleeps for d, and reports false if ctx was done first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 func randomBetween(random *rand.Rand, shortest, longest time.Duration) time.Duration {

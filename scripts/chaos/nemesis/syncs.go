@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/scripts/chaos/lossyfs"
 )
 
@@ -37,7 +38,7 @@ func (s syncFaults) failoverDuringSlowSync(leader int, slow lossyfs.Faults) *fau
 		for _, other := range others {
 			errs = append(errs, s.Testbed.DropPacketsTo(other, leader))
 		}
-		sleep(s.ctx, 150*time.Millisecond)
+		sleep.For(s.ctx, 150*time.Millisecond)
 		errs = append(errs, s.Testbed.Kill(leader), s.slowFirstSync(f, slow, others), s.Testbed.HealNetwork())
 		s.Testbed.Start(leader)
 		return errors.Join(errs...)
@@ -66,7 +67,7 @@ func (s syncFaults) slowFirstSync(f *fault, slow lossyfs.Faults, nodes []int) er
 	set(slow)
 	const timeout, every = 10 * time.Second, 20 * time.Millisecond
 	for began := time.Now(); begun() == before && time.Since(began) < timeout; {
-		if !sleep(s.ctx, every) {
+		if sleep.For(s.ctx, every) != nil {
 			break
 		}
 	}

@@ -95,10 +95,3 @@ func CheckRun(run *history.Run) Verdict {
 	v.Checks = slices.Concat(v.Checks, checkTimers(e), checkKeyWorkloads(run))
 	return v
 }
-
-func formatCount(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -68,7 +70,7 @@ func checkDeliveries(e *indexedRun) *Check {
 		check.addViolation("event %s arrived, but is not in the event history", id)
 	}
 	check.Examined = fmt.Sprintf("%s; the receiver accepted %s and failed %d",
-		formatCount(assignments, "assignment"), formatCount(len(e.Deliveries), "request"), e.End.ReceiverFailures)
+		english.Plural(assignments, "assignment", ""), english.Plural(len(e.Deliveries), "request", ""), e.End.ReceiverFailures)
 	var stale []staleRequest
 	for _, conversation := range slices.Sorted(maps.Keys(arrivals)) {
 		stale = append(stale, findStaleRequests(e.Deliveries, arrivals[conversation])...)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -84,7 +86,7 @@ func tooFewDrillOps(run *history.Run) []string {
 		return append(findKindsWithoutSuccess(run), findKeyKindsWithoutSuccess(run)...)
 	}
 	return []string{fmt.Sprintf("only %s and %s succeeded; a verdict needs %d writes and a read",
-		formatCount(writes, "write"), formatCount(reads, "read"), MinDrillWrites)}
+		english.Plural(writes, "write", ""), english.Plural(reads, "read", ""), MinDrillWrites)}
 }
 
 // minAttempts is the number of failures of one kind of operation that conflicts between clients cannot explain.

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -46,9 +48,9 @@ func checkDrillStreams(e *indexedRun) *Check {
 	if longest < len(records) && len(e.unsettled) == 0 && e.End.StreamBacklog == "" {
 		check.addViolation("no watcher saw more than %d of %d events", longest, len(records))
 	}
-	check.Examined = fmt.Sprintf("%s on %s, as received", formatCount(total, "event"), formatCount(len(e.Watches), "stream"))
+	check.Examined = fmt.Sprintf("%s on %s, as received", english.Plural(total, "event", ""), english.Plural(len(e.Watches), "stream", ""))
 	if e.End.StreamsResumed > 0 {
-		check.Examined += "; resumed " + formatCount(e.End.StreamsResumed, "time")
+		check.Examined += "; resumed " + english.Plural(e.End.StreamsResumed, "time", "")
 	}
 	return check
 }

@@ -3,6 +3,8 @@ package checker
 import (
 	"fmt"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -33,7 +35,7 @@ func checkETags(run *history.Run) *Check {
 				newestValue(other), other.Kind, float64(other.BeginUs)/1e6, newestValue(op), op.Kind, float64(op.BeginUs)/1e6)
 		}
 	}
-	check.Examined = fmt.Sprintf("%s; %s without a read", formatCount(len(first), "ETag"), formatCount(chained, "save"))
+	check.Examined = fmt.Sprintf("%s; %s without a read", english.Plural(len(first), "ETag", ""), english.Plural(chained, "save", ""))
 	return check
 }
 

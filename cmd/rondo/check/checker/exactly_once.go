@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -38,7 +40,7 @@ func checkNoLostWrites(e *indexedRun) *Check {
 		agent := op.Subject.Agent
 		addLoss(op, fmt.Sprintf(": the status of %s was set to %s, but is %s", agent, op.Subject.Status, e.agents[agent]))
 	}
-	check.Examined = formatCount(AcknowledgedWrites(e.Run), "acknowledged write")
+	check.Examined = english.Plural(AcknowledgedWrites(e.Run), "acknowledged write", "")
 	return check
 }
 
@@ -136,7 +138,7 @@ func checkNoDuplicateWrites(e *indexedRun) *Check {
 			check.addViolation("event %s has the actor %s, which no client used", records[0].ID, actor)
 		}
 	}
-	check.Examined = fmt.Sprintf("%s retried, %d resent after success", formatCount(retried, "write"), again)
+	check.Examined = fmt.Sprintf("%s retried, %d resent after success", english.Plural(retried, "write", ""), again)
 	return check
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
@@ -41,7 +42,7 @@ func checkEachKey(run *history.Run, name string, checkKey func(*Check, int, []hi
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		checkKey(check, key, keys[key])
 	}
-	check.Examined = fmt.Sprintf("%s; %d ok, %d fail, %d info", formatCount(len(keys), "key"),
+	check.Examined = fmt.Sprintf("%s; %d ok, %d fail, %d info", english.Plural(len(keys), "key", ""),
 		outcomes[history.OK], outcomes[history.Rejected]+outcomes[history.Unsent], outcomes[history.Unknown])
 	return check
 }

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -59,7 +61,7 @@ func checkRealTimeOrder(e *indexedRun) *Check {
 			check.addViolation("%s %s was decided at %s, although %s was acknowledged at %s before it was invoked", op.Kind, op.Actor, op.Response.Decision, newestOp.Actor, newestOp.Response.Decision)
 		}
 	})
-	check.Examined = formatCount(compared, "decision") + " compared with real time"
+	check.Examined = english.Plural(compared, "decision", "") + " compared with real time"
 	return check
 }
 
@@ -97,7 +99,7 @@ func checkNoStaleReads(e *indexedRun) *Check {
 		reads++
 	})
 	checkRevisionContent(e, check)
-	check.Examined = formatCount(reads, "linearizable read")
+	check.Examined = english.Plural(reads, "linearizable read", "")
 	return check
 }
 
@@ -127,7 +129,7 @@ func checkRevisionContent(e *indexedRun, check *Check) {
 
 // checkMonotonicEvents checks that event ids increase and that event timestamps never decrease.
 func checkMonotonicEvents(e *indexedRun) *Check {
-	check := &Check{Name: "time", Examined: formatCount(len(e.records), "event")}
+	check := &Check{Name: "time", Examined: english.Plural(len(e.records), "event", "")}
 	for i := 1; i < len(e.records); i++ {
 		last, r := &e.records[i-1], &e.records[i]
 		before, _ := parseEventID(last.ID)

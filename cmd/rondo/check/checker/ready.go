@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -19,7 +21,7 @@ const (
 // checkReadyNodesServe is checkAvailability for faults of unknown timing. It reports each period above
 // readyGraceUs in which a node was ready but failed its write in two thirds of the probes.
 func checkReadyNodesServe(run *history.Run) *Check {
-	check := &Check{Name: "available", Examined: formatCount(len(run.Probes), "probe")}
+	check := &Check{Name: "available", Examined: english.Plural(len(run.Probes), "probe", "")}
 	for _, streak := range findFailureStreaks(run.Probes) {
 		first, last := streak.failed[0], streak.failed[len(streak.failed)-1]
 		if last.BeginUs-first.BeginUs > readyGraceUs {

@@ -9,6 +9,8 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -37,7 +39,7 @@ func (r LastingRejection) isAllowed() bool {
 // checkRejections checks that no ready node kept rejecting a kind of request, and sets v.Rejections.
 // A run that ends during a lasting rejection is void, because it does not show that the cluster recovers.
 func (v *Verdict) checkRejections(run *history.Run) *Check {
-	check := &Check{Name: "rejections", Examined: formatCount(len(run.Samples), "request")}
+	check := &Check{Name: "rejections", Examined: english.Plural(len(run.Samples), "request", "")}
 	v.Rejections = findLastingRejections(run)
 	for _, r := range v.Rejections {
 		if r.LengthUs() > readyGraceUs && !r.isAllowed() {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -38,9 +40,9 @@ func checkResponses(e *indexedRun) *Check {
 			check.addViolation("%s %s %s", op.Kind, op.Actor, defect)
 		}
 	}
-	check.Examined = formatCount(compared, "response") + " compared with the requests and the history"
+	check.Examined = english.Plural(compared, "response", "") + " compared with the requests and the history"
 	if retriedByProxy > 0 {
-		check.Examined += "; " + formatCount(retriedByProxy, "rejected write") + " took effect, which a retrying proxy can cause"
+		check.Examined += "; " + english.Plural(retriedByProxy, "rejected write", "") + " took effect, which a retrying proxy can cause"
 	}
 	return check
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -68,7 +70,7 @@ func checkRotationAgainstModel(e *indexedRun) *Check {
 			check.addViolation("the final assignee of %s is %s, but the decisions assigned it to %s", id, agentOrNobody(row.Assignee), agentOrNobody(d.assignee))
 		}
 	}
-	check.Examined = formatCount(decisions, "decision") + " replayed on a model"
+	check.Examined = english.Plural(decisions, "decision", "") + " replayed on a model"
 	return check
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -53,7 +55,7 @@ func checkStaleRequests(check *Check, run *history.Run, stale []staleRequest) {
 	}
 	if len(tolerated) > 0 {
 		check.Examined += fmt.Sprintf("; %s that may have begun within the window, such as %s after %s",
-			formatCount(len(tolerated), "stale request"), tolerated[0].older.ID, tolerated[0].newer.ID)
+			english.Plural(len(tolerated), "stale request", ""), tolerated[0].older.ID, tolerated[0].newer.ID)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -47,7 +49,7 @@ func checkTimers(e *indexedRun) []*Check {
 			check.addViolation("%s never woke, although event %s came %s after the end of snooze %s", id, last.ID, overdue, snoozed[id].ID)
 		}
 	}
-	check.Examined = fmt.Sprintf("%s, %d ended by a timer", formatCount(snoozes, "snooze"), wakeUps)
+	check.Examined = fmt.Sprintf("%s, %d ended by a timer", english.Plural(snoozes, "snooze", ""), wakeUps)
 	return []*Check{check}
 }
 

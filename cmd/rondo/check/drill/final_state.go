@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -62,7 +62,7 @@ func (d *drill) awaitFinalState(ctx context.Context) (finalState, error) {
 		case attempt == 0:
 			d.logf("Waiting up to %s (--timeout) for the cluster: %v", d.Timeout, err)
 		}
-		cli.Sleep(ctx, time.Second)
+		sleep.For(ctx, time.Second)
 	}
 }
 

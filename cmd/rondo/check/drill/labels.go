@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -75,7 +76,7 @@ func awaitDrill(ctx context.Context, log io.Writer, dir string, timeout time.Dur
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for ctx.Err() == nil && len(findLabelsFiles(dir)) == 0 {
-		cli.Sleep(ctx, pollInterval)
+		sleep.For(ctx, pollInterval)
 	}
 }
 

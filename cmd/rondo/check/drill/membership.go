@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -107,7 +107,7 @@ func (d *drill) followEndpoints(ctx context.Context, load *workload.Workload) {
 				delete(stops, e)
 			}
 		}
-		cli.Sleep(ctx, pollInterval)
+		sleep.For(ctx, pollInterval)
 	}
 }
 
@@ -118,7 +118,7 @@ func (d *drill) startObservers(ctx context.Context, running *sync.WaitGroup, e e
 	running.Go(func() {
 		for ctx.Err() == nil {
 			d.pollMembers(ctx, e)
-			cli.Sleep(ctx, membershipInterval)
+			sleep.For(ctx, membershipInterval)
 		}
 	})
 	return stop

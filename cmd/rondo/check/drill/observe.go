@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
@@ -190,7 +191,7 @@ func (d *drill) pollCluster(ctx context.Context, e endpoint) (clusterStatus, err
 func (d *drill) watchCluster(ctx context.Context, e endpoint) {
 	for ctx.Err() == nil {
 		_, _ = d.pollCluster(ctx, e) // the probes record failures
-		cli.Sleep(ctx, pollInterval)
+		sleep.For(ctx, pollInterval)
 	}
 }
 

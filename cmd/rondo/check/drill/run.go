@@ -20,6 +20,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/runreport"
@@ -136,7 +137,7 @@ func run(cmd *cobra.Command, o *options) error {
 func untilSecondInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(ctx, func() {
-		cli.Sleep(lasting, time.Second) // sudo and timeout can deliver one signal twice
+		sleep.For(lasting, time.Second) // sudo and timeout can deliver one signal twice
 		again, stop := signal.NotifyContext(lasting, os.Interrupt, syscall.SIGTERM)
 		defer stop()
 		<-again.Done()
@@ -174,13 +175,13 @@ func (d *drill) runLoad(ctx, lasting context.Context) *workload.Workload {
 	running.Go(func() { d.followEndpoints(draining, load) })
 	running.Go(func() {
 		for draining.Err() == nil && !d.hasLostToken() {
-			cli.Sleep(draining, pollInterval)
+			sleep.For(draining, pollInterval)
 		}
 		endWork()
 		endDrain()
 	})
 	d.printProgress(working, load)
-	cli.Sleep(draining, drainTimeout)
+	sleep.For(draining, drainTimeout)
 	endDrain()
 	running.Wait()
 	return load
@@ -188,7 +189,7 @@ func (d *drill) runLoad(ctx, lasting context.Context) *workload.Workload {
 
 func (d *drill) printProgress(ctx context.Context, load *workload.Workload) {
 	for {
-		cli.Sleep(ctx, progressInterval)
+		sleep.For(ctx, progressInterval)
 		if ctx.Err() != nil {
 			return
 		}

@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
 // A streamWatcher follows the events of the drill's inbox through the faults. It begins at one endpoint, and
@@ -71,7 +71,7 @@ func (s *streamWatchers) awaitEventAfter(ctx context.Context, index uint64, time
 		if ctx.Err() != nil {
 			return "no event stream caught up within --timeout; if they pass through a proxy, turn off response buffering for /v1/events"
 		}
-		cli.Sleep(ctx, pollInterval)
+		sleep.For(ctx, pollInterval)
 	}
 	return ""
 }

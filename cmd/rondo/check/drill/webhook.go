@@ -11,9 +11,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 	"github.com/rondohq/rondo/cmd/rondo/check/workload"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
 func (d *drill) webhookPath() string { return "/v1/webhooks/" + d.id }
@@ -67,7 +67,7 @@ func (d *drill) awaitDeliveries(ctx context.Context, ids []string) (backlog stri
 	if !d.config.Webhook || len(ids) == 0 {
 		return ""
 	}
-	for lastProgress := time.Now(); time.Since(lastProgress) < d.Timeout && ctx.Err() == nil; cli.Sleep(ctx, pollInterval) {
+	for lastProgress := time.Now(); time.Since(lastProgress) < d.Timeout && ctx.Err() == nil; sleep.For(ctx, pollInterval) {
 		before := len(ids)
 		ids = slices.DeleteFunc(ids, d.webhooks.HasAccepted)
 		if len(ids) < before {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 )
@@ -37,7 +39,7 @@ func (l *Log) CheckActivities(requested Format) (message string, err error) {
 	closed, taken := l.Format.Closed, l.Format.Taken
 	switch {
 	case events[closed] > 0:
-		message = fmt.Sprintf("closed by %q (%s)", closed, formatThousands(int64(events[closed])))
+		message = fmt.Sprintf("closed by %q (%s)", closed, humanize.Comma(int64(events[closed])))
 	case closed == NoActivity:
 		message = "no closing activity"
 	default:
@@ -45,7 +47,7 @@ func (l *Log) CheckActivities(requested Format) (message string, err error) {
 	}
 	switch {
 	case events[taken] > 0:
-		return message + fmt.Sprintf(", taken by %q (%s)", taken, formatThousands(int64(events[taken]))), nil
+		return message + fmt.Sprintf(", taken by %q (%s)", taken, humanize.Comma(int64(events[taken]))), nil
 	case taken == NoActivity:
 		return message + ", no taking activity", nil
 	case requested.Taken != "":
@@ -65,7 +67,7 @@ func formatActivities(events map[string]int) string {
 			list = append(list, fmt.Sprintf("and %d more", len(names)-peak))
 			break
 		}
-		list = append(list, fmt.Sprintf("%q (%s)", name, formatThousands(int64(events[name]))))
+		list = append(list, fmt.Sprintf("%q (%s)", name, humanize.Comma(int64(events[name]))))
 	}
 	return strings.Join(list, ", ")
 }

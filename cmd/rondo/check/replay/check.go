@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 )
 
@@ -116,7 +118,8 @@ func checkTicketsDecidedOnce(h History, f *Findings) *Check {
 	for _, t := range h.Tickets {
 		checkTicket(check, t, of[t.ID], f)
 	}
-	check.Examined = fmt.Sprintf("%s, %d still waiting, %d closed while waiting", formatCount(len(h.Tickets), "ticket"), len(f.Waiting), len(f.ClosedWaiting))
+	check.Examined = fmt.Sprintf("%s, %d still waiting, %d closed while waiting",
+		english.Plural(len(h.Tickets), "ticket", ""), len(f.Waiting), len(f.ClosedWaiting))
 	return check
 }
 
@@ -207,7 +210,7 @@ func checkDecisionOrder(h History) *Check {
 			check.addViolation(d.ID, d.Conversation, "first decided at index %d, but the response reported index %d", p.index, span.By)
 		}
 	}
-	check.Examined = formatCount(len(h.Decisions), "decision")
+	check.Examined = english.Plural(len(h.Decisions), "decision", "")
 	return check
 }
 

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 )
 
 // A ticketHoldInterval is the range of steps in which an agent held a ticket, from its assignment to its
@@ -61,7 +64,7 @@ func maxOverlap(list []ticketHoldInterval) (peak, step int) {
 func checkCapacity(c Timeline, list []decisionWithStep) *Check {
 	check := newCheck(Capacity, "no agent exceeds the capacity")
 	if c.Capacity > 0 {
-		check.Promise = fmt.Sprintf("no agent has more than %s open", formatThousands(int64(c.Capacity)))
+		check.Promise = fmt.Sprintf("no agent has more than %s open", humanize.Comma(int64(c.Capacity)))
 	}
 	byAgent, peak := holdIntervalsByAgent(c, list), 0
 	for _, agent := range c.Ring {
@@ -78,6 +81,6 @@ func checkCapacity(c Timeline, list []decisionWithStep) *Check {
 		}
 		check.addViolation(decision, ticket, "%s has %d open at once, the limit is %d", agent, n, c.Capacity)
 	}
-	check.Examined = fmt.Sprintf("at most %s at once, %s", formatThousands(int64(peak)), formatCount(len(c.Ring), "agent"))
+	check.Examined = fmt.Sprintf("at most %s at once, %s", humanize.Comma(int64(peak)), english.Plural(len(c.Ring), "agent", ""))
 	return check
 }

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -125,9 +127,11 @@ func checkEvents(c Timeline, f *Findings, turns *Check) (rotationEvents []rotati
 		}
 	}
 	if f.Verified.Checked != len(c.Decisions) {
-		turns.addViolation("", "", "the team has %s, but in its events there are %s", formatCount(len(c.Decisions), "decision"), f.Verified.Summary())
+		turns.addViolation("",
+			"", "the team has %s, but in its events there are %s", english.Plural(len(c.Decisions), "decision", ""), f.Verified.Summary())
 	}
-	turns.Examined = fmt.Sprintf("%s, %s", formatCount(f.Verified.Checked, "decision"), formatCount(len(c.Presence), "presence change"))
+	turns.Examined = fmt.Sprintf("%s, %s",
+		english.Plural(f.Verified.Checked, "decision", ""), english.Plural(len(c.Presence), "presence change", ""))
 	return rotationEvents
 }
 

@@ -1,6 +1,10 @@
 package replay
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/dustin/go-humanize/english"
+)
 
 // A fairnessPairWindow tracks two agents during a window in which both are eligible: the difference between
 // their turn counts, and its minimum and maximum so far. Every sub-window is fair if and only if
@@ -41,7 +45,7 @@ func checkFairness(h History, rotationEvents []rotationEvent, f *Findings) *Chec
 		}
 	}
 	f.FairShare = share.totals()
-	check.Examined = fmt.Sprintf("%s over agent pairs, largest difference %d", formatCount(windows, "window"), widest)
+	check.Examined = fmt.Sprintf("%s over agent pairs, largest difference %d", english.Plural(windows, "window", ""), widest)
 	return check.markIfNoEvents(f)
 }
 

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -120,8 +122,8 @@ func compareStrategies(ctx context.Context, o Options, stdout, stderr io.Writer)
 		return err
 	}
 	log.printDetectedFormat(stderr)
-	fmt.Fprintf(stderr, "replay: %s, %s, %s, comparing %s; ids begin with %s-\n", formatCount(len(log.Events), "event"),
-		formatCount(len(plan.Tickets), "ticket"), formatCount(len(plan.Agents), "agent"), strings.Join(strategies, ", "), o.Prefix)
+	fmt.Fprintf(stderr, "replay: %s, %s, %s, comparing %s; ids begin with %s-\n", english.Plural(len(log.Events), "event", ""),
+		english.Plural(len(plan.Tickets), "ticket", ""), english.Plural(len(plan.Agents), "agent", ""), strings.Join(strategies, ", "), o.Prefix)
 	if leftOut != "" {
 		fmt.Fprintln(stderr, "replay: "+leftOut)
 	}

@@ -7,6 +7,11 @@ import (
 	"text/tabwriter"
 	"time"
 	"unicode/utf8"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
 const barMaxWidth = 16
@@ -16,12 +21,13 @@ func (r *Comparison) writeText(w io.Writer) error {
 	var b strings.Builder
 	limit := "no capacity limit"
 	if r.Capacity != nil {
-		limit = fmt.Sprintf("at most %s open per agent", formatThousands(int64(*r.Capacity)))
+		limit = fmt.Sprintf("at most %s open per agent", humanize.Comma(int64(*r.Capacity)))
 	}
-	fmt.Fprintf(&b, "\nReplay %s: %s of %s to %s, %s\n", r.Prefix, formatCount(r.Log.Tickets, "conversation"),
+	fmt.Fprintf(&b, "\nReplay %s: %s of %s to %s, %s\n", r.Prefix, english.Plural(r.Log.Tickets, "conversation", ""),
 		r.Log.First.Format(time.DateOnly), r.Log.Last.Format(time.DateOnly), limit)
 	fmt.Fprintf(&b, "played in log order in %s; %s retried after a missing response\n\n",
-		(time.Duration(r.Run.Seconds * float64(time.Second))).Round(100*time.Millisecond), formatCount(int(r.Run.Retries), "request was", "requests were"))
+		(time.Duration(r.Run.Seconds * float64(time.Second))).Round(100*time.Millisecond), english.Plural(int(r.Run.Retries), "request was",
+			"requests were"))
 	r.writeOutcomes(&b)
 	b.WriteString("\nWaiting times are in log time, from arrival to assignment. Percentiles use the nearest rank.\n\n")
 	r.writeHistogram(&b)
@@ -69,7 +75,7 @@ func (r *Comparison) writeOutcomes(b *strings.Builder) {
 		rows = append(rows, row)
 	}
 	number := func(what string, of func(s StrategyReport) int) {
-		add(what, func(s StrategyReport) string { return formatThousands(int64(of(s))) })
+		add(what, func(s StrategyReport) string { return humanize.Comma(int64(of(s))) })
 	}
 	times := func(what string, of func(s StrategyReport) WaitStats) {
 		add(what+": median", func(s StrategyReport) string { return formatWait(of(s), of(s).MedianSeconds) })
@@ -79,7 +85,7 @@ func (r *Comparison) writeOutcomes(b *strings.Builder) {
 	spread := func(what string, of func(AgentWorkload) int) {
 		add(what, func(s StrategyReport) string {
 			x := minMedianMaxOf(s.Agents, of)
-			return fmt.Sprintf("%s / %s / %s", formatThousands(x.min), formatThousands(x.median), formatThousands(x.max))
+			return fmt.Sprintf("%s / %s / %s", humanize.Comma(x.min), humanize.Comma(x.median), humanize.Comma(x.max))
 		})
 	}
 	number("conversations", func(s StrategyReport) int { return s.Conversations })
@@ -130,7 +136,7 @@ func (r *Comparison) writeHistogram(b *strings.Builder) {
 			n := s.Histogram[i].Count
 			// Round up, so that small counts stay visible.
 			width := (n*barMaxWidth + peak - 1) / peak
-			cells = append(cells, fmt.Sprintf("%-28s", strings.TrimLeft(strings.Repeat("█", width)+" "+formatThousands(int64(n)), " ")))
+			cells = append(cells, fmt.Sprintf("%-28s", strings.TrimLeft(strings.Repeat("█", width)+" "+humanize.Comma(int64(n)), " ")))
 		}
 		line(r.Strategies[0].Histogram[i].Waited, cells)
 	}
@@ -151,14 +157,14 @@ func (r *Comparison) writeAgents(b *strings.Builder) {
 	for i, a := range r.Strategies[0].Agents {
 		duration := "-"
 		if a.ReallyTaken != nil {
-			duration = formatThousands(int64(*a.ReallyTaken))
+			duration = humanize.Comma(int64(*a.ReallyTaken))
 		}
-		row := []string{truncate(a.Name, nameMaxWidth), duration}
+		row := []string{cli.Truncate(a.Name, nameMaxWidth), duration}
 		if weighted >= 0 {
-			row = append(row, formatThousands(int64(*r.Strategies[weighted].Agents[i].Weight)))
+			row = append(row, humanize.Comma(int64(*r.Strategies[weighted].Agents[i].Weight)))
 		}
 		for _, s := range r.Strategies {
-			row = append(row, formatThousands(int64(s.Agents[i].Assigned)), formatThousands(int64(s.Agents[i].MostOpen)))
+			row = append(row, humanize.Comma(int64(s.Agents[i].Assigned)), humanize.Comma(int64(s.Agents[i].MostOpen)))
 		}
 		rows = append(rows, row)
 	}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/mattn/go-isatty"
 )
 
@@ -153,7 +154,8 @@ func (r progressSample) formatLine() string {
 	if r.total > 0 {
 		percent = r.done * 100 / r.total
 	}
-	line := fmt.Sprintf("%s/%s steps  %d%%  %s/s", formatThousands(r.done), formatThousands(r.total), percent, formatThousands(int64(r.perSecond+0.5)))
+	line := fmt.Sprintf("%s/%s steps  %d%%  %s/s",
+		humanize.Comma(r.done), humanize.Comma(r.total), percent, humanize.Comma(int64(r.perSecond+0.5)))
 	switch {
 	case r.done == r.total:
 		return line + "  done in " + r.elapsed.Round(100*time.Millisecond).String()

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -72,7 +74,8 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	p := newReplayer(plan, c, o)
 	log.printDetectedFormat(stderr)
 	fmt.Fprintf(stderr, "replay: %s, %s, %s; ids begin with %s-\n",
-		formatCount(len(log.Events), "event"), formatCount(len(plan.Tickets), "ticket"), formatCount(len(plan.Agents), "agent"), plan.Prefix)
+		english.Plural(len(log.Events), "event",
+			""), english.Plural(len(plan.Tickets), "ticket", ""), english.Plural(len(plan.Agents), "agent", ""), plan.Prefix)
 	if err := p.setUp(ctx); err != nil {
 		return fmt.Errorf("set up the replay: %w", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -79,7 +80,7 @@ func (p *replayer) dispatch(ctx context.Context, stop context.CancelCauseFunc, w
 	for _, step := range p.plan.Steps {
 		if p.options.Speed > 0 {
 			pace := float64(step.At.Sub(p.plan.Steps[0].At)) / p.options.Speed
-			if sleepUntil(ctx, started.Add(time.Duration(pace))) != nil {
+			if sleep.For(ctx, time.Until(started.Add(time.Duration(pace)))) != nil {
 				return
 			}
 		}
@@ -192,7 +193,7 @@ func (p *replayer) playInOrder(ctx context.Context) ([]CompletedStep, error) {
 	for i, step := range p.plan.Steps {
 		if p.options.Speed > 0 {
 			pace := float64(step.At.Sub(p.plan.Steps[0].At)) / p.options.Speed
-			if err := sleepUntil(ctx, started.Add(time.Duration(pace))); err != nil {
+			if err := sleep.For(ctx, time.Until(started.Add(time.Duration(pace)))); err != nil {
 				return nil, err
 			}
 		}

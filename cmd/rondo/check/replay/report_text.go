@@ -3,11 +3,13 @@ package replay
 import (
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
 	"unicode/utf8"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -22,11 +24,11 @@ const (
 func (r *Report) writeText(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nReplay %s: %s of %s to %s, played in %s (%s tickets/s, %s steps/s)\n",
-		r.Prefix, formatCount(r.Log.Tickets, "ticket"), r.Log.First.Format(time.DateOnly), r.Log.Last.Format(time.DateOnly),
+		r.Prefix, english.Plural(r.Log.Tickets, "ticket", ""), r.Log.First.Format(time.DateOnly), r.Log.Last.Format(time.DateOnly),
 		(time.Duration(r.Run.Seconds * float64(time.Second))).Round(100*time.Millisecond),
-		formatThousands(int64(r.Run.TicketsPerSecond+0.5)), formatThousands(int64(r.Run.StepsPerSecond+0.5)))
+		humanize.Comma(int64(r.Run.TicketsPerSecond+0.5)), humanize.Comma(int64(r.Run.StepsPerSecond+0.5)))
 	fmt.Fprintf(&b, "%s retried after a missing response; %s had already been applied\n\n",
-		formatCount(int(r.Run.Retries), "request was", "requests were"), formatThousands(r.Run.Replayed))
+		english.Plural(int(r.Run.Retries), "request was", "requests were"), humanize.Comma(r.Run.Replayed))
 	r.writeTable(&b)
 	b.WriteByte('\n')
 	for _, c := range r.Checks {
@@ -42,11 +44,11 @@ func (r *Report) writeText(w io.Writer) error {
 func (r *Report) writeTable(b *strings.Builder) {
 	width := len("total")
 	for _, a := range r.Agents {
-		width = max(width, utf8.RuneCountInString(truncate(a.Name, nameMaxWidth)))
+		width = max(width, utf8.RuneCountInString(cli.Truncate(a.Name, nameMaxWidth)))
 	}
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	row := func(name string, cells ...string) {
-		name = truncate(name, nameMaxWidth)
+		name = cli.Truncate(name, nameMaxWidth)
 		name += strings.Repeat(" ", width-utf8.RuneCountInString(name))
 		fmt.Fprintf(table, "%s\t%s\t\n", name, strings.Join(cells, "\t"))
 	}
@@ -54,11 +56,11 @@ func (r *Report) writeTable(b *strings.Builder) {
 	for _, a := range r.Agents {
 		duration := "-"
 		if a.ReallyTaken != nil {
-			duration = formatThousands(int64(*a.ReallyTaken))
+			duration = humanize.Comma(int64(*a.ReallyTaken))
 		}
-		row(a.Name, duration, formatThousands(int64(a.Assigned)), fmt.Sprintf("%.1f", a.FairShare), formatHours(a.EligibleSeconds))
+		row(a.Name, duration, humanize.Comma(int64(a.Assigned)), fmt.Sprintf("%.1f", a.FairShare), formatHours(a.EligibleSeconds))
 	}
-	row("total", formatThousands(int64(r.Totals.ReallyTaken)), formatThousands(int64(r.Totals.Assigned)),
+	row("total", humanize.Comma(int64(r.Totals.ReallyTaken)), humanize.Comma(int64(r.Totals.Assigned)),
 		fmt.Sprintf("%.1f", r.Totals.FairShare), formatHours(r.Totals.EligibleSeconds))
 	_ = table.Flush() // writing to a strings.Builder cannot fail
 }
@@ -83,10 +85,10 @@ func writeCheck(b *strings.Builder, c *Check) {
 		if where != "" {
 			where += ": "
 		}
-		fmt.Fprintf(b, "    %s\n", truncate(where+v.Detail, detailMaxWidth))
+		fmt.Fprintf(b, "    %s\n", cli.Truncate(where+v.Detail, detailMaxWidth))
 	}
 	if more := c.Violations - len(c.First); more > 0 {
-		fmt.Fprintf(b, "    and %s\n", formatCount(more, "more violation"))
+		fmt.Fprintf(b, "    and %s\n", english.Plural(more, "more violation", ""))
 	}
 }
 
@@ -98,22 +100,9 @@ func writeIDs(b *strings.Builder, what string, ids []string) {
 	shown := ids[:min(len(ids), ViolationsShown)]
 	fmt.Fprintf(b, "  %s: %s", what, strings.Join(shown, " "))
 	if more := len(ids) - len(shown); more > 0 {
-		fmt.Fprintf(b, " and %s more", formatThousands(int64(more)))
+		fmt.Fprintf(b, " and %s more", humanize.Comma(int64(more)))
 	}
 	b.WriteByte('\n')
-}
-
-// formatCount is cli.FormatCount with commas in large numbers.
-func formatCount(n int, noun string, plural ...string) string {
-	return formatThousands(int64(n)) + " " + cli.Pluralize(n, noun, plural...)
-}
-
-func formatThousands(n int64) string {
-	s := strconv.FormatInt(n, 10)
-	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
 }
 
 func formatHours(seconds int64) string {
@@ -128,11 +117,4 @@ func formatHours(seconds int64) string {
 	default:
 		return fmt.Sprintf("%dd %02dh", minutes/60/24, minutes/60%24)
 	}
-}
-
-func truncate(s string, width int) string {
-	if runes := []rune(s); len(runes) > width {
-		return string(runes[:width-3]) + "..."
-	}
-	return s
 }

@@ -36,7 +36,7 @@ Replay r1: 4,580 tickets of 2012-01-02 to 2013-01-02, played in 12.3s (370 ticke
 
   agent                         took in the log  Rondo assigned  fair share  eligible
   Value 1                                 1,234               2         2.0   3d 00h
-  A name that is far too lo...                -               3         3.0   5h 00m
+  A name that is far too long…                -               3         3.0   5h 00m
   total                                   1,234               5         5.0   3d 05h
 
 ✓ every ticket decided exactly once    1 ticket
@@ -108,11 +108,6 @@ func TestProgress(t *testing.T) {
 }
 
 func TestNumberFormatting(t *testing.T) {
-	for n, want := range map[int64]string{0: "0", 999: "999", 1000: "1,000", -1234567: "-1,234,567", -100: "-100"} {
-		if got := formatThousands(n); got != want {
-			t.Errorf("%d: %q", n, got)
-		}
-	}
 	for seconds, want := range map[int64]string{0: "0", 59: "0m", 3599: "59m", 3600: "1h 00m", 86400*2 + 3*3600: "2d 03h"} {
 		if got := formatHours(seconds); got != want {
 			t.Errorf("%d: %q", seconds, got)

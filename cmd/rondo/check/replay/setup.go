@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"time"
 
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -140,21 +139,5 @@ func (p *replayer) sendRequest(ctx context.Context, c *client.Client, method, pa
 		if meta.Index <= seen || p.lastIndex.CompareAndSwap(seen, meta.Index) {
 			return meta, nil
 		}
-	}
-}
-
-// sleepUntil waits until due or until ctx is cancelled.
-func sleepUntil(ctx context.Context, due time.Time) error {
-	wait := time.Until(due)
-	if wait <= 0 {
-		return ctx.Err()
-	}
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
 	}
 }

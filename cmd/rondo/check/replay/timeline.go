@@ -3,6 +3,8 @@ package replay
 import (
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 )
 
@@ -62,7 +64,7 @@ func CheckTimeline(c Timeline) *Findings {
 	f := &Findings{Assigned: map[string]int{}, FairShare: map[string]float64{}, Waiting: []string{}, ClosedWaiting: []string{}}
 	turns, queue := newCheck(TurnOrder, "turns follow the strategy"), newCheck(QueueKept, "queue in order, no idle capacity")
 	rotationEvents := checkEvents(c, f, turns)
-	queue.Examined = formatCount(f.Verified.Check(verify.CheckQueue).Checked, "turn")
+	queue.Examined = english.Plural(f.Verified.Check(verify.CheckQueue).Checked, "turn", "")
 	f.Checks = []*Check{
 		checkTicketsDecidedOnce(c.History, f).addVerifierViolations(f.Verified, verify.CheckOnce),
 		checkDecisionOrder(c.History).addVerifierViolations(f.Verified, verify.CheckOrder),

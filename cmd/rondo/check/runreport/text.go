@@ -9,6 +9,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/rondohq/rondo/cmd/rondo/check/checker"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
@@ -123,12 +125,7 @@ func describeRejections(all []checker.LastingRejection) (sentences []string) {
 }
 
 func joinDistinct(words []string) string {
-	words = slices.Compact(slices.Sorted(slices.Values(words)))
-	last := len(words) - 1
-	if last == 0 {
-		return words[0]
-	}
-	return strings.Join(words[:last], ", ") + " and " + words[last]
+	return english.WordSeries(slices.Compact(slices.Sorted(slices.Values(words))), "and")
 }
 
 func describeOutage(o checker.Outage) string {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/sleep"
 )
 
 // Only accepted intake ends an outage, but all clients may be waiting for one frozen node while the others serve.
@@ -40,7 +42,7 @@ func (c *client) probeIntake(ctx context.Context, at int) {
 	runAtInterval(ctx, intakePollInterval, func() {
 		if c.load.isIntakeStalled() && slices.Contains(c.load.servers.currentIndexes(), at) {
 			c.openConversationOnce(at)
-			sleep(ctx, intakeProbeInterval)
+			sleep.For(ctx, intakeProbeInterval)
 		}
 	})
 }

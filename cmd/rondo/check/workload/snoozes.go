@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -69,6 +70,6 @@ func AwaitSnoozes(ctx context.Context, hasSnoozed func() bool) {
 	ctx, cancel := context.WithTimeout(ctx, wakeTimeout)
 	defer cancel()
 	for ctx.Err() == nil && hasSnoozed() {
-		sleep(ctx, 200*time.Millisecond)
+		sleep.For(ctx, 200*time.Millisecond)
 	}
 }

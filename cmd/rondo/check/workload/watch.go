@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -43,7 +44,7 @@ func FollowEventsAt(ctx context.Context, api *http.Client, pickServer func(attem
 			onEvent(e, data)
 			return true
 		})
-		sleep(ctx, 200*time.Millisecond)
+		sleep.For(ctx, 200*time.Millisecond)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/check/history"
 )
 
@@ -101,7 +102,7 @@ func (l *Workload) Run(ctx, timeout context.Context) {
 			if i >= l.o.Writers {
 				group = l.o.Readers
 			}
-			sleep(ctx, every*time.Duration(i%group)/time.Duration(group))
+			sleep.For(ctx, every*time.Duration(i%group)/time.Duration(group))
 			runAtInterval(ctx, every, func() { act(c) })
 		})
 	}
@@ -139,14 +140,7 @@ func runAtInterval(ctx context.Context, every time.Duration, act func()) {
 		if late := time.Since(next); late > every {
 			next = time.Now()
 		}
-		sleep(ctx, time.Until(next))
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
+		sleep.For(ctx, time.Until(next))
 	}
 }
 

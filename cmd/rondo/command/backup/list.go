@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -81,8 +82,8 @@ func showBackups(p *cli.Printer, raw []byte) error {
 	}
 	rows := make([][]cli.Cell, 0, len(list.Items))
 	for _, b := range list.Items {
-		rows = append(rows, []cli.Cell{{Text: b.Name}, {Text: b.At.UTC().Format(time.DateTime)}, {Text: formatBytes(b.Bytes)}, {Text: strconv.FormatUint(b.Index, 10)},
-			yesNoCell(b.Verified), {Text: yesNoCell(b.Encrypted).Text}, {Text: b.Place}})
+		rows = append(rows, []cli.Cell{{Text: b.Name}, {Text: b.At.UTC().Format(time.DateTime)}, {Text: humanize.IBytes(uint64(b.Bytes))},
+			{Text: strconv.FormatUint(b.Index, 10)}, yesNoCell(b.Verified), {Text: yesNoCell(b.Encrypted).Text}, {Text: b.Place}})
 	}
 	return p.Table([]string{"NAME", "TIME (UTC)", "SIZE", "INDEX", "VERIFIED", "ENCRYPTED", "LOCATION"}, rows)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -100,7 +101,7 @@ func (r jobStatus) progressLine() string {
 	for _, p := range r.Places {
 		message := p.Place + ": " + strings.ReplaceAll(p.State, "_", " ")
 		if p.Bytes > 0 {
-			message += ", " + formatBytes(p.Bytes)
+			message += ", " + humanize.IBytes(uint64(p.Bytes))
 		}
 		parts = append(parts, message)
 	}
@@ -111,7 +112,7 @@ func (r jobStatus) progressLine() string {
 func (r jobStatus) show(p *cli.Printer) error {
 	for _, part := range r.Places {
 		if part.State == "done" {
-			fmt.Fprintf(p.Err, "%s: verified, %s\n", part.Place, formatBytes(part.Bytes))
+			fmt.Fprintf(p.Err, "%s: verified, %s\n", part.Place, humanize.IBytes(uint64(part.Bytes)))
 		}
 		if part.SharesDataDisk && part.State == "done" {
 			fmt.Fprintf(p.Err, "%s is on the same disk as the data. Copy it and the encryption key to another machine "+
@@ -129,16 +130,4 @@ func (r jobStatus) failure() error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// formatBytes formats a byte count.
-func formatBytes(n int64) string {
-	const kib, mib, gib = 1 << 10, 1 << 20, 1 << 30
-	switch {
-	case n >= gib:
-		return fmt.Sprintf("%.1f GiB", float64(n)/gib)
-	case n >= mib:
-		return fmt.Sprintf("%.1f MiB", float64(n)/mib)
-	}
-	return fmt.Sprintf("%.1f KiB", float64(n)/kib)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm/shellword"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -115,7 +116,7 @@ func (d helpDeskImport) startAndAwait(ctx context.Context, c *client.Client, out
 			return raw, nil
 		}
 		reporter.report(state)
-		if cli.Sleep(ctx, pollInterval); ctx.Err() != nil {
+		if sleep.For(ctx, pollInterval) != nil {
 			return nil, d.stop(context.WithoutCancel(ctx), c)
 		}
 		if err := d.sendRequest(ctx, c, http.MethodGet, at, nil, &raw); err != nil && ctx.Err() == nil {

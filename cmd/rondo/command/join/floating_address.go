@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/hostaddress"
 	"github.com/rondohq/rondo/cmd/rondo/internal/keepalived"
@@ -215,7 +216,7 @@ func (r *nodeRunner) setUpKeepalived(ctx context.Context) error {
 		return systemctl(ctx, "stop", keepalivedService)
 	}
 	err = systemctl(ctx, "restart", keepalivedService)
-	cli.Sleep(ctx, time.Second) // one election, so that the address has a holder before the node calls the CA
+	sleep.For(ctx, time.Second) // one election, so that the address has a holder before the node calls the CA
 	return err
 }
 

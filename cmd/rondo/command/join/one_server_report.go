@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cluster/storage"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/urlprobe"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm/shellword"
@@ -102,7 +102,7 @@ func (o *initOptions) awaitCertificate(ctx context.Context, api *client.Client, 
 	if o.lacksACMECertificate(c) {
 		o.logf("Waiting for the certificate.")
 	}
-	for ; o.lacksACMECertificate(c); cli.Sleep(ctx, time.Second) {
+	for ; o.lacksACMECertificate(c); sleep.For(ctx, time.Second) {
 		if err := o.fetchOrderError(ctx, api); err != nil {
 			target := cmp.Or(c.Public.FloatingAddress, "this machine")
 			return fmt.Errorf("the server is set up, but has no public certificate yet. %w\nCheck that %s points to %s, "+

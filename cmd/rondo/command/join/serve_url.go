@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm/shellword"
 	"github.com/rondohq/rondo/httpapi"
@@ -159,7 +159,7 @@ func (o *joinOptions) describeServing(ctx context.Context, c server.Config) stri
 func awaitPublicCertificate(ctx context.Context, c server.Config, host string) bool {
 	ctx, cancel := context.WithTimeout(ctx, certificateTimeout)
 	defer cancel()
-	for ; ctx.Err() == nil; cli.Sleep(ctx, readyPollInterval) {
+	for ; ctx.Err() == nil; sleep.For(ctx, readyPollInterval) {
 		if c.HasPublicCertificate(host) {
 			return true
 		}

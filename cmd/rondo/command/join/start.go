@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/command/access"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
@@ -63,7 +64,7 @@ func (m *localMachine) clearPreviousNode(ctx context.Context) error {
 			return err
 		}
 		if m.checkPorts(true) != nil {
-			cli.Sleep(ctx, time.Second) // systemd closes a stored socket in the background
+			sleep.For(ctx, time.Second) // systemd closes a stored socket in the background
 		}
 	}
 	// Check first, so that a failure leaves the previous node with its data and keys.
@@ -306,7 +307,7 @@ func (r *nodeRunner) awaitReady(ctx context.Context, c server.Config, failed fun
 		},
 	}
 	why := "it does not respond"
-	for ; ctx.Err() == nil; cli.Sleep(ctx, readyPollInterval) {
+	for ; ctx.Err() == nil; sleep.For(ctx, readyPollInterval) {
 		ready, checks, err := probeReadiness(ctx, options)
 		switch {
 		case ready:

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
@@ -146,7 +146,7 @@ func hasOutlastedFailover(dataDir string) bool {
 func isNodeRunning(ctx context.Context, dataDir string) bool {
 	lock, _ := storage.LockHolder(dataDir)
 	for end := time.Now().Add(unlockedTime); lock == "" && ctx.Err() == nil && time.Now().Before(end); {
-		cli.Sleep(ctx, decisionPollPause)
+		sleep.For(ctx, decisionPollPause)
 		lock, _ = storage.LockHolder(dataDir)
 	}
 	return lock != ""
@@ -161,7 +161,7 @@ func sendDecisionToNode(ctx context.Context, dataDir string, decision recovery.D
 	defer func() { err = errors.Join(err, storage.SetDecisionOf(dataDir, "")) }()
 	ctx, cancel := context.WithTimeout(ctx, decisionTimeout)
 	defer cancel()
-	for ; ctx.Err() == nil; cli.Sleep(ctx, decisionPollPause) {
+	for ; ctx.Err() == nil; sleep.For(ctx, decisionPollPause) {
 		stored, err := storage.DecisionOf(dataDir)
 		if err != nil || stored == "" {
 			return err
@@ -178,7 +178,7 @@ func sendDecisionToNode(ctx context.Context, dataDir string, decision recovery.D
 func awaitNewsOfSuccessor(ctx context.Context, c server.Config) {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	for ; ctx.Err() == nil; cli.Sleep(ctx, decisionPollPause) {
+	for ; ctx.Err() == nil; sleep.For(ctx, decisionPollPause) {
 		lineage, err := recovery.ReadLineage(c.DataDir)
 		needsOperator := lineage.StayReason != "" || lineage.FindWaiting() != nil
 		if err != nil || needsOperator || checkNodeCaughtUp(ctx, c) == nil || !isNodeRunning(ctx, c.DataDir) {
@@ -189,7 +189,7 @@ func awaitNewsOfSuccessor(ctx context.Context, c server.Config) {
 
 // awaitNodeCaughtUp waits until the local node serves, so that a switchover can follow at once.
 func awaitNodeCaughtUp(ctx context.Context, c server.Config) (err error) {
-	for end := time.Now().Add(decisionTimeout); ctx.Err() == nil && time.Now().Before(end); cli.Sleep(ctx, decisionPollPause) {
+	for end := time.Now().Add(decisionTimeout); ctx.Err() == nil && time.Now().Before(end); sleep.For(ctx, decisionPollPause) {
 		if err = checkNodeCaughtUp(ctx, c); err == nil {
 			return nil
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/removal"
@@ -138,7 +139,7 @@ func (o *recoverOptions) reviewRemovals(ctx context.Context, c server.Config, in
 	if err != nil {
 		return fmt.Errorf("pass the result to the node: %w; correct the cause, and repeat the command", err)
 	}
-	for end := time.Now().Add(reviewTimeout); removal.IsReviewPending(dataDir, clusterID); cli.Sleep(ctx, decisionPollPause) {
+	for end := time.Now().Add(reviewTimeout); removal.IsReviewPending(dataDir, clusterID); sleep.For(ctx, decisionPollPause) {
 		if ctx.Err() != nil || time.Now().After(end) {
 			fmt.Fprintln(out, "The node records the result in the backup destinations as soon as it runs and reaches them.")
 			break
@@ -184,7 +185,7 @@ func approveRemovals(ctx context.Context, lacking removal.Lacking, dataDir strin
 		fmt.Fprintln(out, "The node repeats them when it starts.")
 		return nil
 	}
-	for end := time.Now().Add(decisionTimeout); removal.IsApprovalPending(dataDir); cli.Sleep(ctx, decisionPollPause) {
+	for end := time.Now().Add(decisionTimeout); removal.IsApprovalPending(dataDir); sleep.For(ctx, decisionPollPause) {
 		if ctx.Err() != nil || time.Now().After(end) {
 			return errors.New("the node has not repeated the removals yet, but keeps trying: run rondo cluster status to see why")
 		}

@@ -165,16 +165,5 @@ func formatTimestamp(ms int64) string {
 }
 
 func formatAge(ms int64) string {
-	age := time.Since(time.UnixMilli(ms))
-	switch {
-	case age < time.Minute:
-		return age.Round(time.Second).String()
-	case age < 48*time.Hour:
-		hours, minutes := int(age.Hours()), int(age.Minutes())%60
-		if hours == 0 {
-			return fmt.Sprintf("%d min", minutes)
-		}
-		return fmt.Sprintf("%d h %d min", hours, minutes)
-	}
-	return cli.FormatCount(int(age.Hours()/24), "day")
+	return cli.FormatDuration(time.Since(time.UnixMilli(ms)))
 }

@@ -176,20 +176,10 @@ func toCells(values ...any) (row []cli.Cell) {
 	return row
 }
 
-// formatDuration formats a duration with at most two units.
+// formatDuration formats a figure in seconds, which can be missing.
 func formatDuration(seconds *int) string {
 	if seconds == nil {
 		return "-"
 	}
-	const day = 24 * time.Hour
-	switch d := time.Duration(*seconds) * time.Second; {
-	case d < time.Minute:
-		return fmt.Sprintf("%d s", d/time.Second)
-	case d < time.Hour:
-		return fmt.Sprintf("%d min %d s", d/time.Minute, d%time.Minute/time.Second)
-	case d < day:
-		return fmt.Sprintf("%d h %d min", d/time.Hour, d%time.Hour/time.Minute)
-	default:
-		return fmt.Sprintf("%d d %d h", d/day, d%day/time.Hour)
-	}
+	return cli.FormatDuration(time.Duration(*seconds) * time.Second)
 }

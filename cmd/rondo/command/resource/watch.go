@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -120,7 +121,7 @@ func (w *watcher) run(ctx context.Context) error {
 		if err := w.refresh(ctx); err != nil {
 			return ignoreIfCancelled(ctx, err)
 		}
-		cli.Sleep(ctx, refreshPause)
+		sleep.For(ctx, refreshPause)
 		late.Reset(refreshInterval)
 	}
 }

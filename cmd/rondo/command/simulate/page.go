@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rondohq/rondo/cmd/rondo/command/manifest"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm/simulate"
@@ -72,7 +74,7 @@ func buildBarChart(labels []string, columns int, value func(group, column int) i
 	for i, label := range labels {
 		group := barGroup{Label: label}
 		for column := range columns {
-			group.Bars = append(group.Bars, bar{100 * float64(value(i, column)) / limit, formatCount(value(i, column))})
+			group.Bars = append(group.Bars, bar{100 * float64(value(i, column)) / limit, humanize.Comma(int64(value(i, column)))})
 		}
 		groups = append(groups, group)
 	}

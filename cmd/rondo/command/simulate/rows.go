@@ -2,8 +2,9 @@ package simulate
 
 import (
 	"fmt"
-	"strconv"
 	"time"
+
+	"github.com/dustin/go-humanize"
 
 	"github.com/rondohq/rondo/fsm/simulate"
 )
@@ -25,7 +26,7 @@ type metric struct {
 }
 
 func comparedMetrics(c *simulate.Comparison) []metric {
-	count := func(n int) (float64, string) { return float64(n), formatCount(n) }
+	count := func(n int) (float64, string) { return float64(n), humanize.Comma(int64(n)) }
 	wait := func(seconds int64) (float64, string) { return float64(seconds), formatDuration(seconds) }
 	return []metric{
 		{"Conversations", 0, func(f simulate.Figures) (float64, string) { return count(f.Conversations) }},
@@ -81,7 +82,8 @@ func agentRows(c *simulate.Comparison) (rows []comparisonRow) {
 		r := comparisonRow{Label: a.Name}
 		for i, column := range figuresByColumn(c.Columns) {
 			n := []int{a.Actual, a.Unchanged, a.Draft}[i]
-			r.Cells = append(r.Cells, fmt.Sprintf("%s (%.0f%%)", formatCount(n), 100*float64(n)/float64(max(column.Conversations-column.Unassigned, 1))))
+			r.Cells = append(r.Cells,
+				fmt.Sprintf("%s (%.0f%%)", humanize.Comma(int64(n)), 100*float64(n)/float64(max(column.Conversations-column.Unassigned, 1))))
 		}
 		rows = append(rows, r)
 	}
@@ -116,7 +118,7 @@ func differenceRows(c *simulate.Comparison) (rows []comparisonRow) {
 func fidelityText(f simulate.Fidelity) string {
 	// Rounded down, so that it never shows the threshold without reaching it.
 	return fmt.Sprintf("The unchanged simulation reproduces %s of %s real decisions (%.1f%%).",
-		formatCount(f.Reproduced), formatCount(f.Decisions), float64(1000*f.Reproduced/max(f.Decisions, 1))/10)
+		humanize.Comma(int64(f.Reproduced)), humanize.Comma(int64(f.Decisions)), float64(1000*f.Reproduced/max(f.Decisions, 1))/10)
 }
 
 func verdictText(c *simulate.Comparison) string {
@@ -144,7 +146,8 @@ func periodText(c *simulate.Comparison) string {
 }
 
 func differencesText(c *simulate.Comparison) string {
-	return fmt.Sprintf("Assigned to another agent or at another time: %s of %s conversations.", formatCount(c.Differences.Count), formatCount(c.Columns.Actual.Conversations))
+	return fmt.Sprintf("Assigned to another agent or at another time: %s of %s conversations.",
+		humanize.Comma(int64(c.Differences.Count)), humanize.Comma(int64(c.Columns.Actual.Conversations)))
 }
 
 const emptyCell = "-"
@@ -154,14 +157,6 @@ func formatPercent(percent *float64) (float64, string) {
 		return 0, emptyCell
 	}
 	return *percent, fmt.Sprintf("%.1f%%", *percent)
-}
-
-// formatCount formats a count with thousands separators.
-func formatCount(n int) string {
-	if n < 1000 {
-		return strconv.Itoa(n)
-	}
-	return fmt.Sprintf("%s,%03d", formatCount(n/1000), n%1000)
 }
 
 // formatDuration formats a duration in its two largest units.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -149,7 +150,8 @@ func (w *reportWriter) showConfirmation(s *simulate.Staffing) {
 
 func (w *reportWriter) showWorkload(l simulate.Workload) {
 	w.printLine("Assumptions:")
-	w.printLine("- The future is like the %s conversations from %s to %s.", formatCount(l.Conversations), formatTimestamp(l.From), formatTimestamp(l.To))
+	w.printLine("- The future is like the %s conversations from %s to %s.",
+		humanize.Comma(int64(l.Conversations)), formatTimestamp(l.From), formatTimestamp(l.To))
 	w.printLine("- A conversation takes a slot for %s on average (wrap-up: %s), and an agent has %s.", formatDuration(l.HandlingSeconds), formatDuration(l.WrapUpSeconds), cli.FormatCount(l.Slots, "slot"))
 	if l.PatienceSeconds != nil {
 		w.printLine("- Customers give up after %s on average (Erlang A).", formatDuration(*l.PatienceSeconds))

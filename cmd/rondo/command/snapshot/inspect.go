@@ -8,6 +8,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm/store"
@@ -103,11 +105,11 @@ func printSnapshotInfo(out io.Writer, h archive.Header, sizes []store.TableSize,
 		format = "0 (legacy snapshot without a header)"
 	}
 	fmt.Fprintf(out, "format         %s\ncluster        %s\nindex          %d\nterm           %d\ntime           %s\nsemantics      %d\nchain          %s\nsize           %s (%d bytes)\n",
-		format, h.ClusterID, h.Index, h.Term, formatHeaderTime(h), h.FeatureLevel, h.HashChainHex(), formatBytes(bytes), bytes)
+		format, h.ClusterID, h.Index, h.Term, formatHeaderTime(h), h.FeatureLevel, h.HashChainHex(), humanize.IBytes(uint64(bytes)), bytes)
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "table\trows\tunpacked\t")
 	for _, s := range sizes {
-		fmt.Fprintf(w, "%s\t%d\t%s\t\n", s.Name, s.Rows, formatBytes(int64(s.Bytes)))
+		fmt.Fprintf(w, "%s\t%d\t%s\t\n", s.Name, s.Rows, humanize.IBytes(uint64(s.Bytes)))
 	}
 	_ = w.Flush() // best effort
 }

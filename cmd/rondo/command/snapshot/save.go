@@ -16,6 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/atomicfile"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -160,7 +162,7 @@ func (r *hashingReader) startProgressReports(w io.Writer) (stop func()) {
 			select {
 			case <-ticker.C:
 				n := r.bytes.Load()
-				fmt.Fprintf(w, "%s, %s/s\n", formatBytes(n), formatBytes(int64(float64(n)/time.Since(began).Seconds())))
+				fmt.Fprintf(w, "%s, %s/s\n", humanize.IBytes(uint64(n)), humanize.IBytes(uint64(float64(n)/time.Since(began).Seconds())))
 			case <-ctx.Done():
 				return
 			}
@@ -169,19 +171,5 @@ func (r *hashingReader) startProgressReports(w io.Writer) (stop func()) {
 	return func() {
 		cancel()
 		<-done
-	}
-}
-
-// formatBytes formats a byte count.
-func formatBytes(n int64) string {
-	switch {
-	case n >= 1<<30:
-		return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))
-	case n >= 1<<20:
-		return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20))
-	case n >= 1<<10:
-		return fmt.Sprintf("%.1f KiB", float64(n)/(1<<10))
-	default:
-		return fmt.Sprintf("%d bytes", n)
 	}
 }

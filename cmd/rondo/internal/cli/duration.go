@@ -108,3 +108,18 @@ func parseDurationWithUnit(text string) (time.Duration, bool) {
 	duration, err := time.ParseDuration(text)
 	return duration, err == nil
 }
+
+// FormatDuration formats a duration for reading, with at most two units.
+func FormatDuration(d time.Duration) string {
+	const day = 24 * time.Hour
+	switch {
+	case d < time.Minute:
+		return fmt.Sprintf("%d s", d/time.Second)
+	case d < time.Hour:
+		return fmt.Sprintf("%d min %d s", d/time.Minute, d%time.Minute/time.Second)
+	case d < day:
+		return fmt.Sprintf("%d h %d min", d/time.Hour, d%time.Hour/time.Minute)
+	default:
+		return fmt.Sprintf("%d d %d h", d/day, d%day/time.Hour)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -61,6 +62,6 @@ func membersWithAddress(ctx context.Context, api *client.Client) ([]member, *cli
 		case attempt == attempts:
 			return nil, meta, errors.New("no node has registered its address yet; wait until the cluster has a leader")
 		}
-		Sleep(ctx, pause)
+		sleep.For(ctx, pause)
 	}
 }

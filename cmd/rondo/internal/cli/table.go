@@ -96,7 +96,7 @@ func writeRow(b *strings.Builder, row []Cell, widths []int, coloured bool) {
 		row = row[:len(row)-1] // avoid trailing spaces
 	}
 	for i, cell := range row {
-		text := truncate(cell.Text, widths[i])
+		text := Truncate(cell.Text, widths[i])
 		if coloured && cell.Colour != Plain {
 			b.WriteString(string(cell.Colour) + text + reset)
 		} else {
@@ -109,7 +109,8 @@ func writeRow(b *strings.Builder, row []Cell, widths []int, coloured bool) {
 	b.WriteByte('\n')
 }
 
-func truncate(s string, columns int) string {
+// Truncate shortens s to a number of terminal columns, including a final ellipsis.
+func Truncate(s string, columns int) string {
 	if textWidth(s) <= columns {
 		return s
 	}

@@ -127,13 +127,3 @@ func needsManualAssignment(doc Doc) (bool, string) {
 	}
 	return false, message
 }
-
-// Sleep sleeps for d or until ctx is cancelled.
-func Sleep(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C:
-	}
-}

@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cluster/sleep"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -96,7 +96,7 @@ func (c *Copier) Run(ctx context.Context) error {
 			pause = minRetryDelay
 		}
 		fmt.Fprintf(c.Log, "%v; retrying in %s\n", err, pause)
-		cli.Sleep(ctx, pause)
+		sleep.For(ctx, pause)
 		pause = min(2*pause, maxRetryDelay)
 	}
 }
