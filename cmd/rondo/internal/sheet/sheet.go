@@ -125,7 +125,7 @@ func (o Options) openText(r io.Reader, columns []Column) (*Reader, error) {
 	for range found.rowsAbove {
 		_, _ = rows.Read() // title rows need not be valid CSV
 	}
-	s := &Reader{separator: found.separator, format: func() string { return text.Encoding() + ", " + separators[found.separator].many }}
+	s := &Reader{separator: found.separator, format: func() string { return text.Encoding + ", " + separators[found.separator].many }}
 	line := 0
 	s.read = func() (Row, error) {
 		start := rows.InputOffset()

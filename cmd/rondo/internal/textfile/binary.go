@@ -5,6 +5,8 @@ import (
 	"errors"
 )
 
+const maxMagicBytes = 16 // enough for every magic number and byte order mark
+
 // A magicNumber is the magic number of a binary format and its error message.
 type magicNumber struct{ bytes, message string }
 

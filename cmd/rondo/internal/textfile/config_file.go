@@ -3,8 +3,6 @@ package textfile
 import (
 	"bytes"
 	"io"
-
-	"golang.org/x/text/transform"
 )
 
 // DecodeConfig decodes a configuration file (YAML, JSON or TOML) to UTF-8 and converts CR-only line
@@ -15,8 +13,8 @@ func DecodeConfig(data []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.guess != nil {
-		r.Reader = transform.NewReader(bytes.NewReader(data), &utf8Validator{line: 1})
+	if r.Encoding == nameASCII {
+		r.Encoding = nameUTF8
 	}
 	text, err := io.ReadAll(r)
 	if bytes.IndexByte(text, '\n') < 0 {

@@ -6,100 +6,110 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 	"golang.org/x/text/transform"
 )
 
-// lookAhead is the number of bytes examined to detect the encoding.
-const lookAhead = 4096
+// The encodings that look alike until a file's first non-ASCII character.
+const (
+	nameASCII       = "ASCII"
+	nameUTF8        = "UTF-8"
+	nameWindows1252 = "Windows-1252"
+)
 
 // A Reader decodes a file to UTF-8. It is not safe for concurrent use.
 type Reader struct {
 	io.Reader
-	name  string
-	guess *guessingDecoder // nil if the encoding is known
+	Encoding string // according to what has been read so far
 }
 
-// NewReader returns a Reader for r. encoding is a WHATWG name such as "windows-1250" or
+// NewReader returns a Reader for file. encoding is a WHATWG name such as "windows-1250" or
 // "shift_jis", or "" to detect it. It fails if the file is in a known binary format or the
 // encoding is unknown.
-func NewReader(r io.Reader, encoding string) (*Reader, error) {
-	in := bufio.NewReaderSize(r, 1<<16)
-	head, err := in.Peek(lookAhead)
-	if len(head) == 0 && err != nil && !errors.Is(err, io.EOF) {
+func NewReader(file io.Reader, encoding string) (*Reader, error) {
+	in := bufio.NewReaderSize(file, 1<<16)
+	peeked, err := in.Peek(maxMagicBytes)
+	if len(peeked) == 0 && err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	if err := rejectBinary(head); err != nil {
+	if err := rejectBinary(peeked); err != nil {
 		return nil, err
 	}
-	if encoding != "" {
-		return newReaderForEncoding(in, encoding)
-	}
-	for _, m := range byteOrderMarks {
-		if bytes.HasPrefix(head, m.bytes) {
-			_, _ = in.Discard(len(m.bytes))
-			return &Reader{Reader: transform.NewReader(in, m.decoder()), name: m.name}, nil
+	r := &Reader{Encoding: nameASCII}
+	var decoder transform.Transformer = &byteDecoder{encoding: &r.Encoding, line: 1}
+	startsWith := func(mark string) bool { return bytes.HasPrefix(peeked, []byte(mark)) }
+	switch firstZero := bytes.IndexByte(peeked, 0); { // in UTF-16, one byte of a Latin letter is zero
+	case encoding != "":
+		named, err := htmlindex.Get(encoding)
+		if err != nil {
+			return nil, fmt.Errorf("unknown encoding %q: use a name such as utf-8, utf-16le, windows-1252, windows-1250 or shift_jis", encoding)
 		}
+		r.Encoding, decoder = encoding, unicode.BOMOverride(named.NewDecoder())
+	case startsWith("\xff\xfe\x00\x00"), startsWith("\x00\x00\xfe\xff"):
+		r.Encoding, decoder = "UTF-32", utf32.UTF32(utf32.LittleEndian, utf32.UseBOM).NewDecoder()
+	case startsWith("\xff\xfe"), firstZero == 1:
+		r.Encoding, decoder = "UTF-16", unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder()
+	case startsWith("\xfe\xff"), firstZero == 0:
+		r.Encoding, decoder = "UTF-16", unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewDecoder()
+	case startsWith("\ufeff"):
+		r.Encoding = nameUTF8
+		_, _ = in.Discard(len("\ufeff"))
 	}
-	if order, name, found := detectUTF16WithoutBOM(head); found {
-		return &Reader{Reader: unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder().Reader(in), name: name}, nil
-	}
-	g := &guessingDecoder{line: 1}
-	return &Reader{Reader: transform.NewReader(in, g), guess: g}, nil
+	r.Reader = transform.NewReader(in, decoder)
+	return r, nil
 }
 
-func newReaderForEncoding(in *bufio.Reader, name string) (*Reader, error) {
-	e, err := htmlindex.Get(name)
-	if err != nil {
-		return nil, fmt.Errorf("unknown encoding %q: use a name such as utf-8, utf-16le, windows-1252, windows-1250 or shift_jis", name)
-	}
-	// A byte order mark overrides the given encoding.
-	return &Reader{Reader: transform.NewReader(in, unicode.BOMOverride(e.NewDecoder())), name: name}, nil
+// A byteDecoder decodes UTF-8, or Windows-1252 as Excel saves it. The first non-ASCII character decides.
+//
+// Libraries do not do this reliably. x/net/html/charset and mimetype examine only the first 1,024 bytes, and so miss
+// an umlaut in a later row. chardet takes UTF-8 with one accented letter, such as "Émile", for Windows-1252.
+type byteDecoder struct {
+	transform.NopResetter
+	encoding *string // changes from nameASCII to one of the other two names
+	line     int
 }
 
-// Encoding returns the file's encoding, based on what has been read so far.
-func (r *Reader) Encoding() string {
-	if r.guess != nil {
-		return r.guess.encodingName()
-	}
-	return r.name
-}
-
-// A byteOrderMark is a byte order mark and its encoding.
-type byteOrderMark struct {
-	bytes   []byte
-	name    string
-	decoder func() transform.Transformer
-}
-
-// byteOrderMarks are tried in order. UTF-32 comes first because its mark starts with that of UTF-16.
-var byteOrderMarks = []byteOrderMark{
-	{[]byte{0xff, 0xfe, 0, 0}, "UTF-32", func() transform.Transformer { return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM).NewDecoder() }},
-	{[]byte{0, 0, 0xfe, 0xff}, "UTF-32", func() transform.Transformer { return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM).NewDecoder() }},
-	{[]byte{0xff, 0xfe}, "UTF-16", func() transform.Transformer {
-		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-	}},
-	{[]byte{0xfe, 0xff}, "UTF-16", func() transform.Transformer { return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder() }},
-	{[]byte{0xef, 0xbb, 0xbf}, "UTF-8", func() transform.Transformer { return &utf8Validator{line: 1} }},
-}
-
-// detectUTF16WithoutBOM detects UTF-16 without a byte order mark: in Latin text, every other byte is zero.
-func detectUTF16WithoutBOM(head []byte) (unicode.Endianness, string, bool) {
-	var zeros [2]int
-	for i, b := range head {
-		if b == 0 {
-			zeros[i%2]++
+// Transform implements transform.Transformer.
+func (d *byteDecoder) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
+	for nSrc < len(src) {
+		if len(dst)-nDst < utf8.UTFMax {
+			return nDst, nSrc, transform.ErrShortDst
 		}
+		char, size := rune(src[nSrc]), 1
+		switch {
+		case char == '\n':
+			d.line++
+		case char < utf8.RuneSelf:
+		case !atEOF && !utf8.FullRune(src[nSrc:]):
+			return nDst, nSrc, transform.ErrShortSrc
+		default:
+			if char, size, err = d.decodeNonASCII(src[nSrc:]); err != nil {
+				return nDst, nSrc, err
+			}
+		}
+		nDst += utf8.EncodeRune(dst[nDst:], char)
+		nSrc += size
 	}
-	switch half := len(head) / 2; {
-	case half == 0:
-	case zeros[1] > half/2 && zeros[0] == 0:
-		return unicode.LittleEndian, "UTF-16", true
-	case zeros[0] > half/2 && zeros[1] == 0:
-		return unicode.BigEndian, "UTF-16", true
+	return nDst, nSrc, nil
+}
+
+func (d *byteDecoder) decodeNonASCII(src []byte) (char rune, size int, err error) {
+	if char, size = utf8.DecodeRune(src); size > 1 && *d.encoding != nameWindows1252 {
+		*d.encoding = nameUTF8
+		return char, size, nil
 	}
-	return unicode.LittleEndian, "", false
+	char = charmap.Windows1252.DecodeByte(src[0])
+	switch {
+	case char == utf8.RuneError || char < 0xa0: // unassigned in Windows-1252
+		return 0, 0, fmt.Errorf("line %d: the byte %#x is neither UTF-8 nor Windows-1252: save the file as UTF-8", d.line, src[0])
+	case *d.encoding == nameUTF8:
+		return 0, 0, fmt.Errorf("line %d: the byte %#x is not UTF-8 (in Windows-1252 it is %c): save the file as UTF-8", d.line, src[0], char)
+	}
+	*d.encoding = nameWindows1252
+	return char, 1, nil
 }

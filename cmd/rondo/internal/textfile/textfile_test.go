@@ -42,8 +42,8 @@ func TestEncodings(t *testing.T) {
 					t.Fatal(err)
 				}
 				got, err := io.ReadAll(r)
-				if err != nil || string(got) != sampleText || r.Encoding() != c.want {
-					t.Errorf("%q (%s), %v", got, r.Encoding(), err)
+				if err != nil || string(got) != sampleText || r.Encoding != c.want {
+					t.Errorf("%q (%s), %v", got, r.Encoding, err)
 				}
 			}
 		})
@@ -64,6 +64,27 @@ func TestLongFile(t *testing.T) {
 		}
 		if got, err := io.ReadAll(r); err != nil || string(got) != long {
 			t.Errorf("%d bytes of %d, %v", len(got), len(long), err)
+		}
+	}
+}
+
+// TestFirstNonASCIICharacterDecides has the files that detectors misread.
+func TestFirstNonASCIICharacterDecides(t *testing.T) {
+	padding := strings.Repeat("ana,Ana Ruiz\n", 10_000)
+	for saved, want := range map[string]string{
+		padding + "J\xfcrgen\n": padding + "Jürgen\n",
+		padding + "Jürgen\n":    padding + "Jürgen\n",
+		"name\nJos\xe9":         "name\nJosé",
+		"name\n\xde\xf3r\xf0ur": "name\nÞórður",
+		"\xe9 Weiß\n":           "é WeiÃŸ\n", // a later pair of bytes that is also UTF-8 changes nothing
+		"ana\n\x00":             "ana\n\x00", // a stray zero is not UTF-16
+	} {
+		r, err := NewReader(strings.NewReader(saved), "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := io.ReadAll(r); err != nil || string(got) != want {
+			t.Errorf("got %q, %v; want %q", strings.TrimPrefix(string(got), padding), err, strings.TrimPrefix(want, padding))
 		}
 	}
 }
