@@ -145,15 +145,14 @@ func TestOnlyAndExcept(t *testing.T) {
 	}
 }
 
-// TestRepairFoldedUTF8 checks that a multi-byte character split by line folding is rejoined, and that nothing
-// else changes.
-func TestRepairFoldedUTF8(t *testing.T) {
-	for _, text := range []string{"Drei Könige", "元日 und mehr", "🎄x", "ö", "K\xf6nige"} {
-		for cut := 0; cut <= len(text); cut++ {
+func TestLineFoldedInsideCharacter(t *testing.T) {
+	for _, name := range []string{"Drei Könige", "元日", "🎄x"} {
+		for cut := range len(name) {
 			for _, fold := range []string{"\r\n ", "\n\t"} {
-				got := string(hours.RepairFoldedUTF8([]byte(text[:cut] + fold + text[cut:] + "\r\nEND")))
-				if strings.Replace(got, fold, "", 1) != text+"\r\nEND" || !strings.HasPrefix(text, "K\xf6") && strings.ToValidUTF8(got, "?") != got {
-					t.Errorf("%q, cut at %d: %q", text, cut, got)
+				event := "BEGIN:VEVENT\nDTSTART:20270106\nSUMMARY:" + name[:cut] + fold + name[cut:] + "\nEND:VEVENT\n"
+				found, err := hours.ReadHolidays("BEGIN:VCALENDAR\n"+event+"END:VCALENDAR", holidayOptionsIn(t, "UTC"))
+				if err != nil || len(found.Days) != 1 || found.Days[0].Name != name {
+					t.Errorf("%q, cut at %d: got %+v, %v", name, cut, found.Days, err)
 				}
 			}
 		}
@@ -168,7 +167,7 @@ func TestBadCalendars(t *testing.T) {
 		"hello: world":                         "BEGIN:VCALENDAR",
 		"BEGIN:VCALENDAR\n":                    "ends before END:VCALENDAR",
 		"BEGIN:VCALENDAR\nEND:VEVENT\n":        "line 2: found END:VEVENT, but VCALENDAR is still open",
-		"BEGIN:VCALENDAR\n\xff\n":              "UTF-8",
+		"BEGIN:VCALENDAR\n\xff\n":              "line 2: the file is not UTF-8",
 		strings.Repeat("BEGIN:VCALENDAR\n", 9): "nested",
 		"BEGIN:VCALENDAR\n" + strings.Repeat(event, hours.MaxEvents+1) + "END:VCALENDAR": "split it",
 	} {
@@ -202,7 +201,7 @@ func FuzzHolidays(f *testing.F) {
 	f.Add("BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:20200101\nRRULE:FREQ=YEARLY;INTERVAL=0;COUNT=-1\nEND:VEVENT\nEND:VCALENDAR")
 	first, last := parseDay("2026-01-01"), parseDay("2030-12-31")
 	f.Fuzz(func(t *testing.T, file string) {
-		found, err := hours.ReadHolidays(string(hours.RepairFoldedUTF8([]byte(file))), hours.HolidayOptions{Zone: time.UTC, First: first, Last: last})
+		found, err := hours.ReadHolidays(file, hours.HolidayOptions{Zone: time.UTC, First: first, Last: last})
 		if err != nil && len(found.Days) > 0 {
 			t.Error("days beside an error")
 		}

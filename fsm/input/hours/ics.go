@@ -28,66 +28,8 @@ func (l contentLine) param(name string) string {
 	return ""
 }
 
-// RepairFoldedUTF8 repairs lines folded inside a UTF-8 sequence. Applications that fold by byte
-// count produce such files, which are not valid UTF-8.
-func RepairFoldedUTF8(file []byte) []byte {
-	var whole []byte
-	for at := 0; at < len(file); at++ {
-		whole = append(whole, file[at])
-		missing := missingUTF8Bytes(whole)
-		if missing == 0 {
-			continue
-		}
-		fold := at + 1
-		if fold < len(file) && file[fold] == '\r' {
-			fold++
-		}
-		rest := fold + 2 // after the line feed and the space
-		if rest+missing > len(file) || file[fold] != '\n' || file[fold+1] != ' ' && file[fold+1] != '\t' {
-			continue
-		}
-		if letter := append(whole[len(whole)-incompleteUTF8Bytes(whole):len(whole):len(whole)], file[rest:rest+missing]...); utf8.Valid(letter) {
-			whole = append(append(whole, file[rest:rest+missing]...), file[at+1:rest]...)
-			at = rest + missing - 1
-		}
-	}
-	return whole
-}
-
-// incompleteUTF8Bytes returns the number of bytes in an incomplete UTF-8 sequence at the end of text, or 0.
-func incompleteUTF8Bytes(text []byte) int {
-	for n := 1; n < utf8.UTFMax && n <= len(text); n++ {
-		if tail := text[len(text)-n:]; utf8.RuneStart(tail[0]) {
-			if utf8.FullRune(tail) {
-				return 0
-			}
-			return n
-		}
-	}
-	return 0
-}
-
-// missingUTF8Bytes returns how many bytes the last UTF-8 sequence in text is missing.
-func missingUTF8Bytes(text []byte) int {
-	n := incompleteUTF8Bytes(text)
-	if n == 0 {
-		return 0
-	}
-	switch first := text[len(text)-n]; {
-	case first >= 0xf0:
-		return 4 - n
-	case first >= 0xe0:
-		return 3 - n
-	default:
-		return 2 - n
-	}
-}
-
 // unfoldLines joins folded lines and parses each one.
 func unfoldLines(file string) (lines []contentLine, err error) {
-	if !utf8.ValidString(file) {
-		return nil, &LineError{1, "the file is not UTF-8"}
-	}
 	file = strings.TrimPrefix(file, "\ufeff")
 	end := "\n"
 	if !strings.Contains(file, end) {
@@ -98,6 +40,9 @@ func unfoldLines(file string) (lines []contentLine, err error) {
 	take := func() error {
 		if begins == 0 {
 			return nil
+		}
+		if !utf8.ValidString(open.String()) { // only now, because some applications fold a line inside a character
+			return &LineError{begins, "the file is not UTF-8"}
 		}
 		head, value, ok := cutValue(open.String())
 		if !ok {

@@ -43,7 +43,7 @@ func Fetch(ctx context.Context, client *http.Client, address, zoneName string) (
 	if failure.Reason != "" || len(body) == 0 { // some leave planners send nothing if there is no leave
 		return hours.Feed{}, failure
 	}
-	feed, err := hours.ParseFeed(string(hours.RepairFoldedUTF8(body)), zone)
+	feed, err := hours.ParseFeed(string(body), zone)
 	switch {
 	case err == nil:
 		return feed, Failure{}

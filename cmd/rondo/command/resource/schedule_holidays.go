@@ -8,14 +8,15 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 	"time"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
-	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -77,7 +78,10 @@ func readCalendar(in io.Reader, file, encoding string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := textfile.NewReader(bytes.NewReader(hours.RepairFoldedUTF8(data)), encoding)
+	if !utf8.Valid(data) {
+		data = unfoldIfUTF8(data)
+	}
+	text, err := textfile.NewReader(bytes.NewReader(data), encoding)
 	if err == nil {
 		data, err = io.ReadAll(text)
 	}
@@ -85,6 +89,19 @@ func readCalendar(in io.Reader, file, encoding string) (string, error) {
 		return "", &cli.UsageError{Err: fmt.Errorf("%s: %w", file, err)}
 	}
 	return string(data), nil
+}
+
+// unfoldIfUTF8 joins folded lines if that makes file valid UTF-8, because some applications fold a line inside a character.
+// An empty line takes the place of each fold, so that errors name the lines of the original.
+func unfoldIfUTF8(file []byte) []byte {
+	fold := regexp.MustCompile(`[\r\n]+[ \t]`)
+	unfolded := regexp.MustCompile(`([\r\n]+[ \t][^\r\n]*)+`).ReplaceAllFunc(file, func(rest []byte) []byte {
+		return append(fold.ReplaceAll(rest, nil), bytes.Repeat([]byte("\n"), bytes.Count(rest, []byte("\n")))...)
+	})
+	if utf8.Valid(unfolded) {
+		return unfolded
+	}
+	return file
 }
 
 // showHolidays prints the result of an import. It lists every skipped event, because a missed

@@ -174,3 +174,15 @@ func TestScheduleIDsAreCompleted(t *testing.T) {
 		}
 	}
 }
+
+func TestReadCalendarKeepsLineNumbers(t *testing.T) {
+	for saved, want := range map[string]string{
+		"A:K\xc3\r\n \xb6ni\r\n\tge\r\nB:\r\n": "A:Könige\n\n\r\nB:\r\n",
+		"A:K\xf6\r\n nige\r\n":                 "A:Kö\r\n nige\r\n",
+		"\xff\xfeA\x00:\x00\n\t":               "A:\u090a", // in UTF-16, these bytes are a letter and no fold
+	} {
+		if got, err := readCalendar(strings.NewReader(saved), "-", ""); err != nil || got != want {
+			t.Errorf("%q: got %q, %v; want %q", saved, got, err, want)
+		}
+	}
+}
