@@ -13,6 +13,10 @@ import (
 
 // A workbook (ECMA-376) is a ZIP file of XML parts: a list of sheets, a table of shared strings,
 // the number formats, and one part per sheet.
+//
+// The library excelize cannot replace this reader. Its row iterator does not tell a number from a text, so a number that
+// has lost digits looks intact, and it stops without an error at invalid XML. Its other functions hold every cell up to
+// each row's last one in memory, so that a workbook of 5 KB can take 1 GB.
 
 const (
 	workbookPart  = "xl/workbook.xml"

@@ -101,6 +101,8 @@ func TestDamagedAndOversizedWorkbooks(t *testing.T) {
 		"contains no table":           buildZip(t, "content.xml", "<a/>"),
 		"cut off after line 1":        workbook(header),
 		"longer than 1 MiB":           workbook(header + `<row><c><v>` + strings.Repeat("1", 2*maxTokenBytes)),
+		"illegal character code":      workbook(header + "<row><c><v>\v</v></c></row></sheetData>"),
+		"2:1.23456789012345E+15|":     workbook(header + `<row><c><v>1234567890123450</v></c></row></sheetData>`),
 		"at most 16384 columns":       workbook(header + `<row><c r="ZZZZZZZZZZZZZZZZ2"><v>1</v></c></row>`),
 		"at most 1048576 rows":        workbook(header + `<row r="1048577">`),
 		`string "7" is missing`:       workbook(header + `<row><c t="s"><v>7</v></c></row>`),
