@@ -24,6 +24,8 @@ type modelState struct {
 	observedTeamState
 	Seq  uint64
 	Rank int // rank of the newest applied change, if the order is known
+
+	Opened string // the labels in the order of opening, which is that of the queue
 }
 
 // rotationModel is the sequential specification of the responses. A request with an unknown outcome is valid
@@ -173,6 +175,7 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 		if m.conversationState(o.Label) != stateNone {
 			return false, m
 		}
+		m.Opened += string(rune(firstLabelRune + o.Label))
 		assignee = m.enqueue(o.Label)
 	case opPresence:
 		m.Available = m.Available[:o.Agent] + map[bool]string{true: "+", false: "-"}[o.Available] + m.Available[o.Agent+1:]
@@ -231,7 +234,9 @@ func (m *modelState) enqueue(label int) (assignee int) {
 	if m.Queue == "" && m.nextAgent() != nobody {
 		return m.assignNextTurn(label)
 	}
-	m.Queue += string(rune(firstLabelRune + label))
+	queue := append([]rune(m.Queue), rune(firstLabelRune+label))
+	slices.SortFunc(queue, func(a, b rune) int { return strings.IndexRune(m.Opened, a) - strings.IndexRune(m.Opened, b) })
+	m.Queue = string(queue)
 	m.setConversationState(label, stateWaiting)
 	return nobody
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,13 +10,15 @@ import (
 
 // A ringModel recomputes one team's turns from the records alone, by the plainly stated rules: agents are
 // ordered by name, and the turn goes to the next available agent after the last one, wrapping around. If no
-// agent is available, conversations are queued and served oldest first, before any new one. The model shares
+// agent is available, conversations are queued and served oldest first, before any new one. A requeued conversation
+// keeps its age, except for the agent who lost it, who first takes those that were already waiting. The model shares
 // no code with fsm or rotation. It ignores the drain allowance, which these teams do not have.
 type ringModel struct {
 	available []bool
 	last      int // agent who took the last turn; initially nobody
 	queue     []store.ConversationHandle
-	seen      map[store.ConversationHandle]bool
+	openedSeq map[store.ConversationHandle]uint64
+	queuedSeq map[store.ConversationHandle]uint64
 	closed    map[store.ConversationHandle]bool
 	holders   map[store.ConversationHandle]int // the latest assignee
 	counts    ringModelCounts
@@ -34,7 +37,8 @@ func checkRotation(s *store.State) (total ringModelCounts, violations []string) 
 	for team := range simTeams {
 		row, _ := s.Teams.ByID(teamID(team))
 		rings[row.Handle] = &ringModel{last: nobody, available: make([]bool, simAgents), holders: map[store.ConversationHandle]int{},
-			seen: map[store.ConversationHandle]bool{}, closed: map[store.ConversationHandle]bool{}}
+			openedSeq: map[store.ConversationHandle]uint64{}, queuedSeq: map[store.ConversationHandle]uint64{},
+			closed: map[store.ConversationHandle]bool{}}
 		for i := range simAgents {
 			a, _ := s.Agents.ByID(agentID(team*simAgents + i))
 			teams[a.Handle] = row.Handle
@@ -90,10 +94,10 @@ func (r *ringModel) checkRecord(rec store.Record, agent, assignee int) string {
 		r.closed[rec.Conversation] = true
 		r.dequeue(rec.Conversation)
 	case store.ConversationOpened:
-		if r.seen[rec.Conversation] {
+		if r.openedSeq[rec.Conversation] != 0 {
 			return "opened twice"
 		}
-		r.seen[rec.Conversation] = true
+		r.openedSeq[rec.Conversation] = rec.Seq
 	}
 	switch {
 	case rec.Decision == nil:
@@ -121,11 +125,15 @@ func (r *ringModel) checkQueued(rec store.Record) string {
 		return fmt.Sprintf("waits though agent %d is available", r.nextAgent())
 	}
 	r.queue = append(r.queue, rec.Conversation)
+	r.queuedSeq[rec.Conversation] = rec.Seq
 	r.counts.waits++
 	return ""
 }
 
 func (r *ringModel) checkTurn(rec store.Record, assignee int) string {
+	r.queue = slices.SortedFunc(slices.Values(r.queue), func(a, b store.ConversationHandle) int {
+		return cmp.Or(cmp.Compare(r.placeFor(a, assignee), r.placeFor(b, assignee)), cmp.Compare(r.openedSeq[a], r.openedSeq[b]))
+	})
 	switch waits := slices.Index(r.queue, rec.Conversation); {
 	case waits > 0:
 		return "is served before what waited longer"
@@ -150,6 +158,22 @@ func (r *ringModel) checkTurn(rec store.Record, assignee int) string {
 	r.last = want
 	r.counts.turns++
 	return ""
+}
+
+// placeFor returns the position of a queued conversation in the order in which the agent is served. Those that the agent has
+// lost stay in order of age, so each is also behind the requeue of every older one.
+func (r *ringModel) placeFor(c store.ConversationHandle, agent int) uint64 {
+	isLost := func(c store.ConversationHandle) bool {
+		had, ok := r.holders[c]
+		return ok && had == agent
+	}
+	place := r.openedSeq[c]
+	for _, other := range r.queue {
+		if isLost(c) && isLost(other) && r.openedSeq[other] <= r.openedSeq[c] {
+			place = max(place, r.queuedSeq[other])
+		}
+	}
+	return place
 }
 
 // nextAgent returns the agent whose turn is next.
