@@ -186,7 +186,7 @@ func (b *contactWorkload) recentConversation(fits func(store.Conversation) bool)
 	state := b.randomLiveNode(b.rng).group.Latest()
 	for range min(len(b.contacts), 8) {
 		of := b.contacts[len(b.contacts)-1-b.rng.IntN(min(len(b.contacts), 12))]
-		contact, _ := state.Contacts.ByAddress(of[0])
+		contact, _ := state.Contacts.BySender(store.Sender{Address: of[0]})
 		for i := range contactWorkloadInboxes {
 			inbox, _ := state.Inboxes.ByID(contactWorkloadInboxes[(i+len(b.contacts))%len(contactWorkloadInboxes)])
 			if c, ok := state.Conversations.LatestInInbox(contact.Handle, inbox.Handle); ok && fits(c) {
@@ -252,13 +252,13 @@ func (b *contactWorkload) doContactAction(someone store.AgentID) {
 	state := b.randomLiveNode(b.rng).group.Latest()
 	at := max(0, len(b.contacts)-1-b.rng.IntN(12))
 	one := b.contacts[at]
-	contact, _ := state.Contacts.ByAddress(one[0])
+	contact, _ := state.Contacts.BySender(store.Sender{Address: one[0]})
 	switch roll := b.rng.IntN(20); {
 	case roll < 2:
 		b.contacts = slices.Delete(b.contacts, at, at+1)
 		b.propose(principalOf(contactWorkloadAgentID(0)), fsm.EraseContact{Contact: contact.ID})
 	case roll < 5 && at > 0 && len(one) < 5:
-		into, _ := state.Contacts.ByAddress(b.contacts[at-1][0])
+		into, _ := state.Contacts.BySender(store.Sender{Address: b.contacts[at-1][0]})
 		if b.propose(principalOf(contactWorkloadAgentID(0)), fsm.MergeContacts{Contact: into.ID, From: contact.ID}).Rejection == nil {
 			b.contacts[at-1] = slices.Concat(b.contacts[at-1], one)
 			b.contacts = slices.Delete(b.contacts, at, at+1)

@@ -166,7 +166,7 @@ func TestFewestGiven(t *testing.T) {
 	h.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(2)}, CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(2)})
 	team, _ := h.state.Teams.ByID("t")
 	var forecast strings.Builder
-	for _, agent := range h.state.ForecastTurns(team, 0, 12) {
+	for _, agent := range ForecastArrivals(h.state.Clone(), Arrival{Team: team.Handle}, 12).Agents {
 		forecast.WriteString(string(h.state.Agents.IDOf(agent)[4:]))
 	}
 	h.openAndWantAssignees("221212012012") // the strategy does not undo the corrections

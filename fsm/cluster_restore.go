@@ -37,11 +37,6 @@ type Succession struct {
 	FromBackup bool
 }
 
-// Restore is BecomeSuccessor for a state that was read from a backup.
-func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (RestoreSummary, error) {
-	return BecomeSuccessor(s, Succession{ClusterID: clusterID, Removed: removed, NowMs: nowMs, FromBackup: true})
-}
-
 // BecomeSuccessor turns s into the initial state of a new cluster, like ResetAsNewCluster. It also advances the
 // counters, records the break in the history, and reapplies later removals.
 //

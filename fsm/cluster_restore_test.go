@@ -14,6 +14,11 @@ func init() {
 	laterRows["runs, of a webhook that is held"] = store.RunWait{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Attempts: 1, OwnsRouting: true, Paused: true, FirstAttemptSeq: 7, SinceSeq: 7, Held: true}
 }
 
+// Restore is BecomeSuccessor for a state that was read from a backup.
+func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (RestoreSummary, error) {
+	return BecomeSuccessor(s, Succession{ClusterID: clusterID, Removed: removed, NowMs: nowMs, FromBackup: true})
+}
+
 // publishWebhookRule publishes a rule that calls a webhook for each new conversation.
 func (h *harness) publishWebhookRule() {
 	h.t.Helper()

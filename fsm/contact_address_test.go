@@ -164,7 +164,7 @@ func TestAddressesFromOlderNodesAreNormalized(t *testing.T) {
 		t.Fatal("a message with a normal form has the pass go on")
 	}
 	h.mustApply(messageFromAddress("m2", "Bob@Example.com", ""))
-	bob, _ := h.state.Contacts.ByAddress("Bob@Example.com")
+	bob, _ := h.state.Contacts.BySender(store.Sender{Address: "Bob@Example.com"})
 	if pass := h.state.AddressNormalization; pass.Done || pass.Next != bob.Handle {
 		t.Errorf("the pass is at %+v, want at %d", pass, bob.Handle)
 	}

@@ -404,13 +404,8 @@ func (tx *Tx) tryDiscardSubmission(exec *ruleExecution) bool {
 	return true
 }
 
-// LeadChangedSince returns the contact's open lead, or else their newest one if the command seq or a later
-// one changed it.
-func LeadChangedSince(s *store.State, contact store.ContactHandle, seq uint64) (store.Conversation, bool) {
-	return formSubmission{seq: seq}.findLead(s, contact)
-}
-
-// findLead is LeadChangedSince for the standalone leads that the submission may join.
+// findLead returns the contact's open lead that the submission may join, or else their newest one if the command
+// f.seq or a later one changed it.
 func (f formSubmission) findLead(s *store.State, contact store.ContactHandle) (store.Conversation, bool) {
 	lead, had := latestLeadForForm(s, contact, f.inbox)
 	return lead, had && (lead.Status != store.StatusClosed || lead.Revision >= f.seq)

@@ -310,7 +310,7 @@ func TestFormGetsALeadWhenItsRunIsCancelled(t *testing.T) {
 		h.submitForm()
 		run, _ := store.First(h.state.Runs.All())
 		h.mustApply(EndRun{run.Handle})
-		if lead, has := LeadChangedSince(h.state, run.Contact, 0); !has || lead.Status != status || lead.CurrentAssignee() != 0 {
+		if lead, has := (formSubmission{}).findLead(h.state, run.Contact); !has || lead.Status != status || lead.CurrentAssignee() != 0 {
 			t.Errorf("with keep_open %t, the lead is %+v", keepOpen, lead)
 		}
 	}

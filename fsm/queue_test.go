@@ -170,7 +170,7 @@ func TestClonesAreIndependent(t *testing.T) {
 		if want := store.ConversationID(rune('a' + i)); c.ID != want {
 			t.Errorf("state %d has %s in its record, want %s", i, c.ID, want)
 		}
-		if p, ok := s.Contacts.ByAddress(string(rune('0' + i))); !ok || p.ID != "q" {
+		if p, ok := s.Contacts.BySender(store.Sender{Address: string(rune('0' + i))}); !ok || p.ID != "q" {
 			t.Errorf("state %d does not find its contact", i)
 		}
 		checkIndexes(t, s)

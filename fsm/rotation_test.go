@@ -272,13 +272,13 @@ func TestSkippedTurns(t *testing.T) {
 			}
 			open(0)
 			team, _ := h.state.Teams.ByID("t")
-			without := h.state.ForecastTurns(team, 0, 8)
+			without := ForecastArrivals(h.state.Clone(), Arrival{Team: team.Handle}, 8).Agents
 			skips := []store.AgentHandle{without[0], without[2]}
 			for _, handle := range skips {
 				agent, _ := h.state.Agents.Get(handle)
 				h.mustApply(SkipTurn{Team: "t", Agent: agent.ID})
 			}
-			forecast := h.state.ForecastTurns(team, 0, 8)
+			forecast := ForecastArrivals(h.state.Clone(), Arrival{Team: team.Handle}, 8).Agents
 			if slices.Equal(forecast, without) || forecast[0] != without[1] {
 				t.Errorf("the forecast is %v, and %v without skips of %v", forecast, without, skips)
 			}

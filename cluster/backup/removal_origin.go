@@ -77,16 +77,3 @@ func (r ErasureAndRevocationList) FindRelatives(clusterID string) []string {
 	}
 	return ids
 }
-
-// FindCopies returns the writers that are no relatives of a cluster.
-//
-// Deprecated: Such a writer may also continue the cluster on a new machine. Use FindRelatives.
-func (r ErasureAndRevocationList) FindCopies(clusterID string, _ []Entry) (copies []Origin) {
-	relatives := r.FindRelatives(clusterID)
-	for _, w := range r.Writers {
-		if !slices.Contains(relatives, w.Cluster) {
-			copies = append(copies, w.Origin)
-		}
-	}
-	return copies
-}

@@ -19,13 +19,8 @@ var removalEvents = []store.EventType{
 	store.ContactErased, store.TokenRevoked, store.TokenChanged, store.SecretExpired, store.AgentChanged, store.AgentRemoved,
 }
 
-// UpdateRemovals updates node's removal list from s and returns the backups. It depends only on the
-// state, so it also covers changes made while the destination was unavailable.
-func (p *Destination) UpdateRemovals(ctx context.Context, s *store.State, node string) ([]Entry, error) {
-	return p.UpdateRemovalsAs(ctx, s, node, ListWriter{})
-}
-
-// UpdateRemovalsAs is UpdateRemovals for a node that describes its cluster. It fills in the writer's id and times.
+// UpdateRemovalsAs updates node's removal list from s and returns the backups. It depends only on the state, so it
+// also covers changes made while the destination was unavailable. It fills in the writer's id and times.
 func (p *Destination) UpdateRemovalsAs(ctx context.Context, s *store.State, node string, writer ListWriter) ([]Entry, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {

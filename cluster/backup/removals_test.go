@@ -65,7 +65,7 @@ func TestUpdateRemovals(t *testing.T) {
 		fsm.PutToken{ID: "crm", Name: "CRM", Role: "admin", NewSecret: secret("a")}, fsm.PutToken{ID: "old", Name: "Old", Role: "admin", NewSecret: secret("b")})
 	note := func(node, want string) ErasureAndRevocationList {
 		t.Helper()
-		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
+		if _, err := p.UpdateRemovalsAs(t.Context(), h.State, node, ListWriter{}); err != nil {
 			t.Fatal(err)
 		}
 		r, err := p.ReadRemovals(t.Context())
@@ -131,7 +131,7 @@ func TestContactErasedAgainAfterRestore(t *testing.T) {
 			t.Fatal(err)
 		}
 		h.apply(fsm.EraseContact{Contact: "crm-7"})
-		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
+		if _, err := p.UpdateRemovalsAs(t.Context(), h.State, node, ListWriter{}); err != nil {
 			t.Fatal(err)
 		}
 		list, err := p.ReadRemovals(t.Context())

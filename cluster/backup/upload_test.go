@@ -92,7 +92,7 @@ func TestUploadToObjectLockStorage(t *testing.T) {
 	if want := []string{"GET " + e.Name + checksumSuffix, "PUT " + e.Name, "GET " + e.Name, "PUT " + e.Name + checksumSuffix}; !slices.Equal(got, want) {
 		t.Errorf("requests %q, want %q", got, want)
 	}
-	if _, err := p.UpdateRemovals(t.Context(), h.State, "n1"); err != nil {
+	if _, err := p.UpdateRemovalsAs(t.Context(), h.State, "n1", ListWriter{}); err != nil {
 		t.Error(err)
 	}
 	data := multipartData()

@@ -168,13 +168,6 @@ func (s *SurvivingNodeData) followers() (ids []string) {
 	return ids
 }
 
-// CreateCluster is CreateSuccessor in place, without removals and without stopping the old cluster.
-func (s *SurvivingNodeData) CreateCluster(clusterID, address string, removed ...store.Node) (kept string, err error) {
-	succession := fsm.Succession{ClusterID: clusterID, Founder: store.Node{Cluster: address}}
-	created, err := s.CreateSuccessor(Successor{Succession: succession, DataDir: s.dir, RemovedNodes: removed})
-	return created.Kept, err
-}
-
 func (s *SurvivingNodeData) checkUnchanged() error {
 	now, err := fingerprintDir(s.dir)
 	if err == nil && now != s.fingerprint {

@@ -40,11 +40,9 @@ func TestCompaction(t *testing.T) {
 		t.Errorf("%d of %d entries are loose after %d moves", loose, rows, moves)
 	}
 
-	tree.entries.SetBulkLoad(true)
 	for i := range uint64(rows) {
 		tree.Set(countedValue{key: 2*i + 1})
 	}
-	tree.entries.SetBulkLoad(false)
 	for i := range uint64(2 * rows) {
 		if i%20 != 0 { // the leaves merge
 			tree.Delete(countedValue{key: i})

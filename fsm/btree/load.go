@@ -19,6 +19,11 @@ type leafRun[K comparable, V any] struct {
 	leaves    []*leaf[K, V]
 }
 
+type entry[K comparable, V any] struct {
+	key   K
+	value V
+}
+
 const unsortedChunkSize = 1024
 
 // BeginLoad makes Set several times faster on an empty map. The map must not be read or copied until
@@ -95,7 +100,12 @@ func (t *Map[K, V]) finishLoad() {
 func (t *Map[K, V]) mergeUnsorted() {
 	runs, rest := t.loader.runs, slices.Concat(t.loader.unsorted...)
 	t.loader, t.size = &loader[K, V]{}, 0
-	t.sortEntries(rest)
+	slices.SortFunc(rest, func(a, b entry[K, V]) int {
+		if t.order.Less(a.key, b.key) {
+			return -1
+		}
+		return 1
+	})
 	for _, run := range runs {
 		for at, l := range run.leaves {
 			for i, key := range l.keys[:l.n] {

@@ -15,7 +15,6 @@ type Map[K comparable, V any] struct {
 	owner     uint64 // a page with a different owner is shared, and is copied before a write
 	order     *Order[K]
 	compactor *Compactor[K, V] // nil: leaves are never compacted
-	buffered  *[]entry[K, V]   // entries buffered by SetBulkLoad; nil if Set inserts immediately
 	loader    *loader[K, V]    // nil except after BeginLoad
 }
 
@@ -112,10 +111,6 @@ func (t *Map[K, V]) Get(key K) (value V, ok bool) {
 func (t *Map[K, V]) Set(key K, value V) (old V, replaced bool) {
 	if t.loader != nil {
 		t.loadEntry(key, value)
-		return old, false
-	}
-	if t.buffered != nil {
-		*t.buffered = append(*t.buffered, entry[K, V]{key, value})
 		return old, false
 	}
 	self, more, old, replaced := t.root.set(t, key, value)

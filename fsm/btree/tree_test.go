@@ -38,17 +38,14 @@ func (p modelledTree) set(t *rapid.T, key uint64, n uint32) {
 	p.plain[key] = n
 }
 
-// bulkSet sets many keys in bulk-load mode, as reading a snapshot does.
+// bulkSet sets many new keys, in no order.
 func (p modelledTree) bulkSet(from, n uint64, value uint32) {
-	entries := &p.tree.(*tree[row, uint64, uint32]).entries
-	entries.SetBulkLoad(true)
 	for k := range n {
 		if key := (from + k*997) % 2100; !hasKey(p.plain, key) {
 			p.tree.Set(row{key, value})
 			p.plain[key] = value
 		}
 	}
-	entries.SetBulkLoad(false)
 }
 
 func hasKey(plain map[uint64]uint32, key uint64) bool { _, exists := plain[key]; return exists }

@@ -203,11 +203,6 @@ func (s Sender) NormalizedAddresses() []string {
 	return []string{s.Normalized}
 }
 
-// ByAddress returns the contact with the given address, as entered or in normal form.
-func (t Contacts) ByAddress(address string) (Contact, bool) {
-	return t.BySender(Sender{Address: address})
-}
-
 // A DuplicateContacts is a set of duplicate contacts that share a normalised address.
 type DuplicateContacts struct {
 	Address  string

@@ -176,14 +176,8 @@ type SeatRevision struct {
 	Weight uint32
 }
 
-// RingRevisions returns a team's past rings from its stored revisions, oldest first. whole is true
-// if they go back to the team's creation.
-func (s *State) RingRevisions(team TeamHandle) (rings []RingRevision, whole bool) {
-	return s.RingRevisionsSince(team, 0)
-}
-
-// RingRevisionsSince is RingRevisions without the rings that were replaced before ms. whole is true if they go back to
-// that time, to the start of the event history, or to the team's creation.
+// RingRevisionsSince returns a team's rings from its stored revisions, oldest first, without those that were replaced before ms.
+// whole is true if they go back to that time, to the start of the event history, or to the team's creation.
 func (s *State) RingRevisionsSince(team TeamHandle, ms int64) (rings []RingRevision, whole bool) {
 	for revision := range s.Revisions.newestFirst(ResourceRef{ResourceTeam, uint64(team)}) {
 		row, err := DecodeRevisionRow[Team](revision)

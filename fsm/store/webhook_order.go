@@ -48,13 +48,6 @@ func (w Webhook) EventsBetween(s *State, key OrderKey, after, upTo RecordID) (li
 	return list
 }
 
-// ConversationEventsBetween is EventsBetween for the events of a conversation.
-//
-// Deprecated: Use EventsBetween.
-func (w Webhook) ConversationEventsBetween(s *State, conversation ConversationHandle, after, upTo RecordID) []Record {
-	return w.EventsBetween(s, OrderKey{Conversation: conversation}, after, upTo)
-}
-
 func (s *State) latestRecordWith(key OrderKey) RecordPosition {
 	if key.Contact != 0 {
 		return s.Activity.OfContact(key.Contact).LatestInList

@@ -9,7 +9,7 @@ import (
 )
 
 // Zendesk is the channel for a Zendesk webhook that either subscribes to ticket, messaging and
-// agent events, or is called by triggers with ZendeskTemplate as the body.
+// agent events, or is called by triggers with the body that parseTriggerBody reads.
 type Zendesk struct {
 	noHandshake
 	Site string // such as https://example.zendesk.com; if empty, conversations have no URL

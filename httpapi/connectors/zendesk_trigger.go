@@ -2,22 +2,6 @@ package connectors
 
 import "cmp"
 
-// ZendeskTemplate is the request body for Zendesk triggers that notify the webhook. Create one
-// trigger with the conditions "Comment is Public" and "Current user is (end user)", and another
-// with "Current user is (agent)" and "answer" in place of "message". The body omits names,
-// because a quotation mark in a name would break the JSON.
-const ZendeskTemplate = `{
-  "rondo": "message",
-  "ticket": "{{ticket.id}}",
-  "group": "{{ticket.group.id}}",
-  "brand": "{{ticket.brand.id}}",
-  "requester": "{{ticket.requester.id}}",
-  "email": "{{ticket.requester.email}}",
-  "phone": "{{ticket.requester.phone}}",
-  "writer": "{{current_user.id}}",
-  "writer_email": "{{current_user.email}}"
-}`
-
 // parseTriggerBody parses the body sent by a trigger. It has no timestamp or message id, so the
 // event uses the invocation id, which is stable across retries.
 func (z Zendesk) parseTriggerBody(d Delivery) ([]Event, error) {

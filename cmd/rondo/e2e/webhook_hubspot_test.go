@@ -116,7 +116,7 @@ func TestFormSetsTheOwnerInHubSpot(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	spec, specErr := openapi3.NewLoader().LoadFromFile(cmp.Or(os.Getenv("RONDO_TEST_HUBSPOT_SPEC"), "testdata/hubspot_upsert.yaml"))
-	template, err := templates.LoadReady("hubspot")
+	template, err := templates.LoadReadyWithLinks("hubspot", "http://localhost:4600")
 	if err := errors.Join(specErr, err); err != nil {
 		t.Fatal(err)
 	}

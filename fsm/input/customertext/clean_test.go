@@ -100,7 +100,7 @@ func TestFindPerson(t *testing.T) {
 		{inputsOf("a", kim, "b", "lou@example.com"), Person{}},
 		{[]Input{{"Manager", "lou@example.com", Email}, {"Work email", kim, Email}}, Person{Email: kim}},
 	} {
-		if got := FindPerson(c.inputs); got != c.want {
+		if got := FindDetails(FieldsOf(c.inputs), nil).Person(); got != c.want {
 			t.Errorf("%v: got %+v, want %+v", c.inputs, got, c.want)
 		}
 	}

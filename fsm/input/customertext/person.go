@@ -118,9 +118,6 @@ var emailAddress = regexp.MustCompile(`^[^\s@,;:/<>]+@[^\s@,;:/<>]+\.[^\s@,;:/<>
 // minPhoneDigits keeps an answer such as 123 from making two people one.
 const minPhoneDigits = 6
 
-// FindPerson returns who submitted a form whose inputs have no structure. See FindDetails.
-func FindPerson(inputs []Input) Person { return FindDetails(FieldsOf(inputs), nil).Person() }
-
 // unmaskedAddress also matches an address on a local host, and one with a name: Ann <ann@localhost>.
 var unmaskedAddress = regexp.MustCompile(`(^|<)\s*([^\s@*•\[\]<>]+|"[^"]+")@[\pL\pN][\pL\pM\pN._-]*>?\s*$`)
 

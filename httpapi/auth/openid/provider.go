@@ -153,15 +153,6 @@ func (p *Provider) authorizationURL(ctx context.Context, secret string, options 
 	return config.AuthCodeURL(deriveFromSecret(secret, "state"), options...), nil
 }
 
-// FinishLogin is like Authenticate, but requires a verified address.
-func (p *Provider) FinishLogin(ctx context.Context, secret, state, code string) (Identity, error) {
-	person, err := p.Authenticate(ctx, secret, state, code)
-	if err == nil && person.Unverified {
-		return Identity{}, ErrEmailUnverified
-	}
-	return person, err
-}
-
 // Authenticate verifies state, exchanges code and returns the authenticated person, whose address may be unverified.
 // If only the role claim is at fault, it returns the person without a role, and the error.
 func (p *Provider) Authenticate(ctx context.Context, secret, state, code string) (Identity, error) {

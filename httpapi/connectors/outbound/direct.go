@@ -15,21 +15,19 @@ import (
 // The messages in this file do not pass through the event history. An invitation holds a secret, and a node's problem
 // is not part of the state.
 
-type directTexts struct{ invitation, reset, setPassword, problems string }
+type directTexts struct{ invitation, reset, setPassword string }
 
 var directTranslations = map[string]directTexts{
 	"en": {
 		invitation:  "Your invitation to Rondo",
 		reset:       "Reset your Rondo password",
 		setPassword: "Open this link to set your password, and then sign in as %s. The link works once, for three days.",
-		problems:    "Your Rondo server needs attention",
 	},
 	"de": {
 		invitation: "Ihre Einladung zu Rondo",
 		reset:      "Setzen Sie Ihr Rondo-Passwort zurück",
 		setPassword: "Legen Sie über diesen Link Ihr Passwort fest, und melden Sie sich dann mit %s an. " +
 			"Der Link gilt drei Tage und funktioniert einmal.",
-		problems: "Ihr Rondo-Server meldet ein Problem",
 	},
 }
 
@@ -67,17 +65,6 @@ func (n Transport) SendInvitation(ctx context.Context, v *store.State, c store.C
 		d.subject = texts.reset
 	}
 	return sendDigest(ctx, n.newNotifier(c, time.Now), to, d)
-}
-
-// SendProblems sends an admin the descriptions of the nodes' problems.
-//
-// Deprecated: Use SendMessage.
-func (n Transport) SendProblems(ctx context.Context, c store.Connector, to store.Agent, problems []string) *provider.Failure {
-	var paragraphs []Paragraph
-	for _, problem := range problems {
-		paragraphs = append(paragraphs, Paragraph{Text: problem, Screen: []string{"cluster"}})
-	}
-	return n.SendMessage(ctx, c, to, directTextsFor(c).problems, paragraphs)
 }
 
 // A Paragraph is a line of plain text, and the route of the console's screen that it links to, if any.

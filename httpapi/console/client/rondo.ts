@@ -52,8 +52,6 @@ export interface Wishes {
    * For a deadline, use `signal`.
    */
   timeout?: number;
-  /** @deprecated An alias of `timeout`. */
-  patience?: number;
   signal?: AbortSignal;
 }
 
@@ -141,7 +139,7 @@ export class Rondo {
     const formId = lacksFormId(path, args.body) ? (options.key ?? newKey()) : undefined;
     if (formId) args = { ...args, body: { ...(args.body as object), id: formId } };
     const address = addressOf(path, args.path ?? {}, args.query ?? {});
-    const timeout = options.timeout ?? options.patience ?? (changes ? 30_000 : 10_000 + longPollWaitMs(address));
+    const timeout = options.timeout ?? (changes ? 30_000 : 10_000 + longPollWaitMs(address));
     const retryUntil = Date.now() + timeout;
     const request = {
       method,

@@ -297,7 +297,7 @@ func TestNothingIsSentWhilePaused(t *testing.T) {
 		d.putWebhook("crm", r.URL)
 		d.openConversations("before")
 		backup := d.Latest()
-		if _, err := fsm.Restore(backup, "another", fsm.Removed{}, d.nowMs); err != nil {
+		if _, err := fsm.BecomeSuccessor(backup, fsm.Succession{ClusterID: "another", NowMs: d.nowMs, FromBackup: true}); err != nil {
 			t.Fatal(err)
 		}
 		d.state = backup

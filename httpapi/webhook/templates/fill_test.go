@@ -83,7 +83,7 @@ func TestFallbacks(t *testing.T) {
 func TestReadyTemplatesAreValid(t *testing.T) {
 	for _, name := range ReadyNames() {
 		put := fsm.PutWebhook{ID: "w", Name: "W", URL: "https://chat.test/"}
-		decoder := json.NewDecoder(strings.NewReader(string(store.Must(json.Marshal(store.Must(LoadReady(name)))))))
+		decoder := json.NewDecoder(strings.NewReader(string(store.Must(json.Marshal(store.Must(LoadReadyWithLinks(name, "http://localhost:4600")))))))
 		decoder.DisallowUnknownFields()
 		if err := decoder.Decode(&put); err != nil || put.Validate() != nil || Check(put) != nil {
 			t.Errorf("%s: %v, %v, %v", name, err, put.Validate(), Check(put))
@@ -128,7 +128,7 @@ func TestChatTemplatesLinkToTheConversation(t *testing.T) {
 func TestNtfyNamesTheCustomerOnlyWithDetails(t *testing.T) {
 	var values Values
 	values.Contact.Name = "Kim Park"
-	fields := store.Must(LoadReady("ntfy"))
+	fields := store.Must(LoadReadyWithLinks("ntfy", "http://localhost:4600"))
 	if fields["include_details"] != false {
 		t.Errorf("include_details is %v, want false", fields["include_details"])
 	}

@@ -23,11 +23,6 @@ func ReadyNames() (names []string) {
 	return names
 }
 
-// LoadReady is LoadReadyWithLinks for a console on this machine.
-func LoadReady(name string) (fields map[string]any, err error) {
-	return LoadReadyWithLinks(name, "http://localhost:4600")
-}
-
 // LoadReadyWithLinks returns the webhook fields that a ready template sets. Its messages link to the console at consoleURL.
 func LoadReadyWithLinks(name, consoleURL string) (fields map[string]any, err error) {
 	data, err := readyFiles.ReadFile("ready/" + name + ".json")

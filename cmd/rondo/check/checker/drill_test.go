@@ -176,15 +176,15 @@ func TestRPOAndRTO(t *testing.T) {
 	s.nowUs += 100e6 // an earlier, longer outage
 	s.loseThreeInRestore()
 	r := CheckDrill(s.buildRun(), nil).Recoveries[0]
-	if *r.RPO != (Loss{3, 2e6 + 1000}) || r.RTO.LengthUs() != 60e6 || LongestOutage(s.Run).LengthUs() != 102e6 {
-		t.Errorf("RPO %+v, RTO %+v, longest outage %+v", r.RPO, r.RTO, LongestOutage(s.Run))
+	if *r.RPO != (Loss{3, 2e6 + 1000}) || r.RTO.LengthUs() != 60e6 || longestOutage(s.Run).LengthUs() != 102e6 {
+		t.Errorf("RPO %+v, RTO %+v, longest outage %+v", r.RPO, r.RTO, longestOutage(s.Run))
 	}
 }
 
 func TestDrillWithoutFinalState(t *testing.T) {
 	s := newDrillBuilder()
 	s.Probes = []history.Probe{{BeginUs: 50e6, Error: "timeout"}}
-	if v, outage := CheckDrill(s.Run, nil), LongestOutage(s.Run); v.String() != "void" || outage != (Outage{20e6, 50e6, true}) {
+	if v, outage := CheckDrill(s.Run, nil), longestOutage(s.Run); v.String() != "void" || outage != (Outage{20e6, 50e6, true}) {
 		t.Errorf("got %s with the outage %+v", v, outage)
 	}
 	s.read().Response.Index = 3

@@ -20,11 +20,6 @@ type Outage struct {
 // LengthUs returns the length of the outage.
 func (o Outage) LengthUs() int64 { return o.EndUs - o.BeginUs }
 
-// LongestOutage returns the longest outage of a run.
-func LongestOutage(run *history.Run) Outage {
-	return LongestOutageBetween(Outages(run), 0, math.MaxInt64)
-}
-
 // LongestOutageBetween returns the longest of the outages that overlap a period.
 func LongestOutageBetween(outages []Outage, fromUs, toUs int64) (longest Outage) {
 	for _, o := range outages {

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -35,7 +36,7 @@ func TestOnlyAcceptedIntakeEndsAnOutage(t *testing.T) {
 		"..xxxxxx": {1e6, 7e6, true},
 		".      .": {0, 1e6, false},
 	} {
-		if got := LongestOutage(intakeRun(seconds, 429, "")); got != want {
+		if got := longestOutage(intakeRun(seconds, 429, "")); got != want {
 			t.Errorf("%q: got %+v, want %+v", seconds, got, want)
 		}
 	}
@@ -44,7 +45,7 @@ func TestOnlyAcceptedIntakeEndsAnOutage(t *testing.T) {
 func TestRejectedTokenIsNoOutage(t *testing.T) {
 	run := intakeRun("..xxxxxxxx", 401, "401 invalid_token")
 	run.End.DeniedUs = 3e6
-	if got := LongestOutage(run); got != (Outage{1e6, 3e6, false}) || findLastingRejections(run) != nil {
+	if got := longestOutage(run); got != (Outage{1e6, 3e6, false}) || findLastingRejections(run) != nil {
 		t.Errorf("got the outage %+v and the rejections %+v", got, findLastingRejections(run))
 	}
 }
@@ -80,4 +81,8 @@ func TestLastingRejections(t *testing.T) {
 			t.Errorf("%+v: a node that is not ready has %+v", c, got)
 		}
 	}
+}
+
+func longestOutage(run *history.Run) Outage {
+	return LongestOutageBetween(Outages(run), 0, math.MaxInt64)
 }

@@ -183,7 +183,7 @@ func TestRestoreKeepsTheKeyAndShowsLostEvents(t *testing.T) {
 
 	state, err := archive.Read(&backup)
 	if err == nil {
-		_, err = fsm.Restore(state, "restored", fsm.Removed{}, n.c.nowMs)
+		_, err = fsm.BecomeSuccessor(state, fsm.Succession{ClusterID: "restored", NowMs: n.c.nowMs, FromBackup: true})
 	}
 	if err != nil {
 		t.Fatal(err)

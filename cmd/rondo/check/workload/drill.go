@@ -94,16 +94,6 @@ func senderAddress(prefix string, group, n int) string {
 	return fmt.Sprintf("%scustomer-%d%d", prefix, group, n%drillSenders)
 }
 
-// DrillAddresses returns the addresses that send a drill's conversations and messages.
-//
-// Deprecated: Search the contacts for prefix, which also finds those of the other workloads.
-func DrillAddresses(prefix string) (addresses []string) {
-	for n := range drillSenders {
-		addresses = append(addresses, senderAddress(prefix, openingSenders, n), senderAddress(prefix, messageSenders, n))
-	}
-	return addresses
-}
-
 // ErrHistoryExpired means that the cluster no longer has the events of a run.
 var ErrHistoryExpired = errors.New("the cluster no longer has all events since the start; see rondo cluster limits")
 

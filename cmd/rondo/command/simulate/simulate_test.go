@@ -143,7 +143,7 @@ func writeBackup(t testing.TB, s *store.State) string {
 
 func TestDemoCompanyFromABackup(t *testing.T) {
 	tier.Require(t, tier.CI)
-	s, err := company.Build(t.Context(), company.TeamSize, time.Date(2026, 3, 4, 10, 0, 0, 0, time.UTC))
+	s, err := company.BuildWithLoad(t.Context(), company.TeamSize, company.OpenPerAgent, time.Date(2026, 3, 4, 10, 0, 0, 0, time.UTC))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -232,7 +232,7 @@ func BenchmarkSimulateCallLog(b *testing.B) {
 
 // BenchmarkSimulateWeek simulates b.N conversations of 100 agents once. Each is opened, answered and closed.
 func BenchmarkSimulateWeek(b *testing.B) {
-	s, err := company.Build(b.Context(), 0, time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC))
+	s, err := company.BuildWithLoad(b.Context(), 0, company.OpenPerAgent, time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC))
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -243,7 +243,8 @@ func (n *node) confirm(r response) []string {
 func (h history) restore(clusterID string, plan Plan) history {
 	h.t.Helper()
 	restored := h.fork(h.state.ClusterID)
-	if _, err := fsm.Restore(restored.state, clusterID, plan.Removed, time.Now().UnixMilli()); err != nil {
+	next := fsm.Succession{ClusterID: clusterID, Removed: plan.Removed, NowMs: time.Now().UnixMilli(), FromBackup: true}
+	if _, err := fsm.BecomeSuccessor(restored.state, next); err != nil {
 		h.t.Fatal(err)
 	}
 	restored.apply(fsm.NoteTokens{}) // fires the timers

@@ -76,14 +76,9 @@ type company struct {
 	open   int // approximate number of open conversations per agent at the end
 }
 
-// Build returns the state of a company after four weeks of work that end at now. agents must be a
+// BuildWithLoad returns the state of a company after four weeks of work that end at now. agents must be a
 // multiple of TeamSize, up to MaxAgents. Shifts follow the time zone of now. The same arguments
-// always give the same state.
-func Build(ctx context.Context, agents int, now time.Time) (*store.State, error) {
-	return BuildWithLoad(ctx, agents, OpenPerAgent, now)
-}
-
-// BuildWithLoad is Build with about open conversations per agent at the end, from 1 to OpenPerAgent.
+// always give the same state. At the end, each agent has about open conversations, from 1 to OpenPerAgent.
 // A company with a light load has a good day. One with a backlog also has incidents, and misses its service level.
 func BuildWithLoad(ctx context.Context, agents, open int, now time.Time) (*store.State, error) {
 	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now, open: open}

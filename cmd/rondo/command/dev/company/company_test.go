@@ -16,7 +16,7 @@ var monday = time.Date(2026, time.March, 2, 10, 0, 0, 0, time.FixedZone("", 5*36
 func TestBuild(t *testing.T) {
 	tier.Require(t, tier.CI)
 	const agents = 2 * TeamSize
-	s, err := Build(t.Context(), agents, monday)
+	s, err := BuildWithLoad(t.Context(), agents, OpenPerAgent, monday)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func TestBuild(t *testing.T) {
 func TestBuildStopsWhenCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := Build(ctx, TeamSize, monday); !errors.Is(err, context.Canceled) {
+	if _, err := BuildWithLoad(ctx, TeamSize, OpenPerAgent, monday); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want context.Canceled", err)
 	}
 }
