@@ -26,7 +26,6 @@ type Successor struct {
 	fsm.Succession // Founder also needs its cluster address. ClusterID and NowMs have defaults.
 
 	DataDir      string
-	OnlyIfEmpty  bool         // fail instead of moving the content of DataDir aside
 	RemovedNodes []store.Node // stay removed
 
 	// StopsPredecessor says that the operator has confirmed that the old cluster is given up. After a
@@ -94,9 +93,6 @@ func (next Successor) Create(state *store.State) (created CreatedCluster, err er
 	}
 	if next.StopsPredecessor {
 		seed.Lineage = next.newLineage(created.Replacement).Encode()
-	}
-	if next.OnlyIfEmpty {
-		return created, storage.InitDirectory(next.DataDir, seed)
 	}
 	created.Kept, err = storage.ReplaceDataDirectory(next.DataDir, seed)
 	if err == nil && next.FromBackup && next.StopsPredecessor && created.Kept != "" {

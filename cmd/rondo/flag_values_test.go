@@ -97,7 +97,7 @@ func TestValuesReachTheAPIInItsUnits(t *testing.T) {
 		"token set a --expires 36500d":          `"expires_at":"21`,
 		"report waiting --within-seconds 2m":    "within_seconds=120",
 		"report turns --from 1h30m":             "from=5400s",
-		"cluster keep 8760h --yes":              `"closed_days":365`,
+		"cluster retention --closed 8760h --yes":           `"closed_days":365`,
 	} {
 		out, err := captureOutput(t, strings.Fields(line+" -o json")...)
 		if err != nil || !strings.Contains(strings.ReplaceAll(out, " ", ""), want) {

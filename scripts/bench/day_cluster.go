@@ -69,7 +69,7 @@ func (c *dayCluster) startNode(ctx context.Context, binary string, port int, vot
 	if snapshot == "" {
 		flags = append(flags, "--cluster-initial-voters", voters)
 	} else {
-		restore := exec.CommandContext(ctx, binary, append([]string{"snapshot", "restore", snapshot}, flags...)...)
+		restore := exec.CommandContext(ctx, binary, append([]string{"restore", snapshot}, flags...)...)
 		if output, err := restore.CombinedOutput(); err != nil {
 			return fmt.Errorf("restore %s: %w\n%s", snapshot, err, output)
 		}

@@ -66,8 +66,8 @@ func benchRestart(ctx context.Context, arguments []string) error {
 		return err
 	}
 	original := filepath.Join(dir, "original")
-	if output, err := old.command(ctx, original, "snapshot", "restore", *snapshot).CombinedOutput(); err != nil {
-		return fmt.Errorf("rondo snapshot restore: %w\n%s", err, output)
+	if output, err := old.command(ctx, original, "restore", *snapshot).CombinedOutput(); err != nil {
+		return fmt.Errorf("rondo restore: %w\n%s", err, output)
 	}
 	fmt.Printf("%s; load average: %s\n", describeMachine(), loadAverage())
 	for range restartRounds {

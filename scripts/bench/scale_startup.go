@@ -30,10 +30,10 @@ func measureStartupTime(ctx context.Context, out io.Writer, dir, snapshot string
 	api := fmt.Sprintf("127.0.0.1:%d", base)
 	where := []string{"--node-id", "scale", "--data-dir", filepath.Join(dir, "data"), "--http-listen", api, "--cluster-listen", fmt.Sprintf("127.0.0.1:%d", base+1)}
 	began := time.Now()
-	if output, err := exec.CommandContext(ctx, binary, append([]string{"snapshot", "restore", snapshot}, where...)...).CombinedOutput(); err != nil {
-		return fmt.Errorf("rondo snapshot restore: %w\n%s", err, output)
+	if output, err := exec.CommandContext(ctx, binary, append([]string{"restore", snapshot}, where...)...).CombinedOutput(); err != nil {
+		return fmt.Errorf("rondo restore: %w\n%s", err, output)
 	}
-	fmt.Fprintf(out, "rondo snapshot restore\t%s\tread, verified, written and synced\n", formatSeconds(time.Since(began)))
+	fmt.Fprintf(out, "rondo restore\t%s\tread, verified, written and synced\n", formatSeconds(time.Since(began)))
 
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {

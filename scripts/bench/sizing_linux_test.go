@@ -48,7 +48,7 @@ func TestFirstSizingRow(t *testing.T) {
 		run("go", "build", "-o", binary, "github.com/rondohq/rondo/cmd/rondo")
 	}
 	node := []string{"--node-id", "scale", "--data-dir", filepath.Join(dir, "data"), "--http-listen", api, "--cluster-listen", clusterAddress}
-	run(binary, append([]string{"snapshot", "restore", snapshot}, node...)...)
+	run(binary, append([]string{"restore", snapshot}, node...)...)
 	server := exec.CommandContext(t.Context(), binary, append([]string{"server"}, node...)...)
 	server.Env, server.Stderr = []string{}, t.Output() // GOGC would change the result
 	if err := server.Start(); err != nil {

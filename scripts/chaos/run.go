@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"slices"
 	"strconv"
@@ -201,6 +202,10 @@ func (c *chaosRun) configureCluster(ctx context.Context) error {
 		return err
 	}
 	if err := c.operator().awaitMembers(ctx); err != nil {
+		return err
+	}
+	resume := func() error { return c.api.send(ctx, http.MethodPost, c.testbed.URL(0)+"/v1/cluster/resume", []byte("{}")) }
+	if err := retry(ctx, resume); err != nil { // a cluster that began at a snapshot is paused
 		return err
 	}
 	c.config.Webhook, c.config.ReceiverFailurePercent = true, receiverFailurePercent

@@ -241,7 +241,7 @@ func (w workstation) scale() {
 
 // restoreIntoNewRelease loses every volume, and restores a backup into a new release, which uses cert-manager and client certificates.
 func (w workstation) restoreIntoNewRelease(leads leadSender) {
-	w.runScript(`on rondo-0 backup now; command helm uninstall rondo; kubectl wait pods --all --for=delete --timeout=5m
+	w.runScript(`on rondo-0 backup create; command helm uninstall rondo; kubectl wait pods --all --for=delete --timeout=5m
 		kubectl delete pvc data-rondo-0 data-rondo-1 data-rondo-2; rm volumes/*/secrets.key`)
 	values := strings.Replace(testValues, "settings: {", "settings: {cluster.bootstrap_expect: 0, ", 1)
 	w.writeFile(w.t, "test.yaml", values+"requireClientCertificates: true\ncertManager: {issuerRef: {name: ca}}\n")
@@ -278,7 +278,7 @@ func (w workstation) loseTheQuorumAndAVolume() {
 
 // rollBackWithOldVolumes checks that the pods whose volumes an operator has kept form no second cluster, and can rejoin.
 func (w workstation) rollBackWithOldVolumes() {
-	w.runScript("on rondo-0 resume; until on rondo-0 backup now; do sleep 1; done") // resuming may start a scheduled backup
+	w.runScript("on rondo-0 resume; until on rondo-0 backup create; do sleep 1; done") // resuming may start a scheduled backup
 	w.runScript("on rondo-0 agent create late --name Late\n" + upgrade + "--set stopped=true\n" +
 		"kubectl wait pod --selector app.kubernetes.io/name=rondo --for=delete --timeout=5m")
 	w.runScript("name=$(cd volumes/backups; ls -t *.snapshot | head -1)\n" +

@@ -46,7 +46,7 @@ func TestDevAccessEnforcesRoles(t *testing.T) {
 		}
 		c.nodeAt(i).requestWithRetry(t, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(message, fmt.Sprint("m", i)), gateway).want(t, status, `{}`)
 	}
-	mustRunRondo(t, "token", "revoke", "gateway", "--token-file", file, servers)
+	mustRunRondo(t, "token", "delete", "gateway", "--token-file", file, servers)
 	awaitStatusOnAllNodes(t, c, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(message, "late"), http.StatusUnauthorized, gateway)
 	// Nodes that had not seen the revocation yet forwarded the write, and the cluster rejected it.
 	if got := c.nodeAt(0).requestWithRetry(t, "GET", "/v1/operations/late?inbox=sms", "", admin); got.status == http.StatusOK && got.textAt(t, "outcome") == "committed" {

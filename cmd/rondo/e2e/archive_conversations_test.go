@@ -22,7 +22,7 @@ func TestOldConversationsAreArchived(t *testing.T) {
 	s, dir := newSingleNodeServer(t, "n1"), t.TempDir()
 	s.start(t)
 	s.awaitReady(t)
-	wantCommandRejected(t, "backup.to", "cluster", "keep", "7", "--server", s.url)
+	wantCommandRejected(t, "backup.to", "cluster", "retention", "--closed", "7", "--server", s.url)
 	proposeAsNode(t, []*testServer{s}, fsm.PutRetention{ClosedDays: 7}) // as if the setting was removed later
 	wantContains(t, s.runClusterCommand(t, 0, "status"), backup.ErrNoDestinations.Error())
 	wantContains(t, string(s.get(t, "/metrics").raw), "rondo_retention_blocked 1")
@@ -40,7 +40,7 @@ func TestOldConversationsAreArchived(t *testing.T) {
 		return nil
 	})
 	s.get(t, "/v1/cluster/retention").want(t, http.StatusOK, `{"archive":"backups","forgotten":1,"due":0}`)
-	s.runClusterCommand(t, 0, "keep")
+	s.runClusterCommand(t, 0, "retention")
 	wantContains(t, string(s.get(t, "/metrics").raw), "rondo_retention_blocked 0")
 	s.stop(t)
 

@@ -75,7 +75,7 @@ func TestBackups(t *testing.T) {
 	for _, id := range []string{"ann", "bob"} {
 		all[0].requestWithRetry(t, "PUT", "/v1/contacts/"+id, `{"name":"`+id+`"}`).want(t, http.StatusCreated, `{}`)
 	}
-	name := strings.TrimSpace(mustRunRondo(t, "backup", "now", "--server", all[2].url))
+	name := strings.TrimSpace(mustRunRondo(t, "backup", "create", "--server", all[2].url))
 	if items := list(all[0]); len(items) != 2 || items[1].Name != name {
 		t.Errorf("it made %q, and there are %v", name, items)
 	}

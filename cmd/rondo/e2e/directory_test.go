@@ -39,7 +39,7 @@ func TestAdviceOnSingleSignOn(t *testing.T) {
 
 	snapshot := filepath.Join(s.dir, "saved.snapshot")
 	mustRunRondo(t, "snapshot", "save", snapshot, "--server", s.url)
-	mustRunRondo(t, "snapshot", "restore", snapshot, "--config", restored.configPath())
+	mustRunRondo(t, "restore", snapshot, "--config", restored.configPath())
 	restored.start(t, flags...)
 	restored.process.stderr.awaitMatch(t, restored.process, `oidc\.enforce`)
 	mustRunRondo(t, "agent", "invite", "ana", "--server", restored.url)

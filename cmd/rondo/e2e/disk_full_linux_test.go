@@ -120,7 +120,7 @@ func TestDiskFull(t *testing.T) {
 	s.get(t, "/v1/conversations/"+acks[1].conversation)
 	s.requestWithRetry(t, "POST", "/v1/sign-in", `{"name":"kim",`+password+`}`, withoutKey).want(t, http.StatusOK, `{"agent":"kim"}`)
 	mustRunRondo(t, "agent", "set", "leaver", "--suspended", "--server", s.url)
-	mustRunRondo(t, "token", "revoke", "leaked", "--server", s.url)
+	mustRunRondo(t, "token", "delete", "leaked", "--server", s.url)
 	if got, err := s.getOnce("/readyz?verbose"); err != nil || got.status != http.StatusOK || !strings.Contains(string(got.raw), "[!]disk") {
 		t.Errorf("readyz says %s (%v)", got.raw, err)
 	}

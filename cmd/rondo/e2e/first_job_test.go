@@ -84,7 +84,7 @@ func TestFirstJobWithWebhook(t *testing.T) {
 	file = strings.NewReplacer("ana", "ida", "ben", "jon", "cho", "kay", "sales", "care", "web:", "site:",
 		"crm: {", "erp: {off: true, ").Replace(file)
 	run("rondo apply -f -", file, "")
-	run("rondo contact submit-form site demo --from lee@example.com", "", "is owned by ida")
+	run("rondo lead create site demo --from lee@example.com", "", "is owned by ida")
 	fails := func(line, want string) {
 		t.Helper()
 		if out, err := command(line).CombinedOutput(); err == nil || !strings.Contains(string(out), want) {
@@ -92,22 +92,22 @@ func TestFirstJobWithWebhook(t *testing.T) {
 		}
 	}
 	run("rondo inbox create manual --team care --mode manual --forms rules", "", "created")
-	run("rondo contact submit-form manual demo --from max@example.com", "", "no rule")
+	run("rondo lead create manual demo --from max@example.com", "", "no rule")
 	run("rondo report problems", "", "rondo inbox set manual --forms assign")
 	run("rondo apply -f -", `rules: {manual-forms: {state: published, on: {on: form_submitted, inbox: manual},
   steps: [{assign: {team: care, keep_open: true}}]}}`, "")
-	run("rondo contact submit-form manual demo --from max@example.com", "", "is owned by jon")
+	run("rondo lead create manual demo --from max@example.com", "", "is owned by jon")
 	run("rondo inbox set manual --team sales --mode rotation", "", "rondo inbox set manual --forms assign")
 	run("rondo inbox show manual", "", "rondo inbox set manual --forms assign")
 	run("rondo inbox list", "", `manual: rule "manual-forms" sends`)
 	run("rondo inbox set manual --forms assign", "", `rule "manual-forms" is paused`)
-	run("rondo contact submit-form manual demo --from ned@example.com", "", "is owned by ben")
+	run("rondo lead create manual demo --from ned@example.com", "", "is owned by ben")
 	fails("rondo team create care --members zed --create-agents", "rondo team set care")
 	fails("rondo team create late --members zed,a/b --create-agents", "a/b")
 	fails("rondo team create late --members zed", "add --create-agents") // zed was not left behind
 	run("rondo team create empty", "", "rondo team set empty --members")
-	run("rondo connector add form --inbox web", "", `<form action="`+c.nodes[0].url+"/v1/connectors/form/deliveries")
-	run("rondo connector add form --inbox web --id jotform --setting provider=jotform", "", "/jotform/deliveries?token=")
+	run("rondo connector create form --inbox web", "", `<form action="`+c.nodes[0].url+"/v1/connectors/form/deliveries")
+	run("rondo connector create form --inbox web --id jotform --setting provider=jotform", "", "/jotform/deliveries?token=")
 	run("rondo agent create boss --role admin", "", "created")
 	run("rondo team create night --members boss", "", "rondo agent available")
 	const agents = "agents: {ana: {}, ben: {}, cho: {}, ida: {}, jon: {}, kay: {}"

@@ -165,7 +165,7 @@ func TestInitAndJoin(t *testing.T) {
 		t.Errorf("the certificate of n3 is valid for %s", left)
 	}
 	revoked := n3.runForJoinToken("join-token", "create", "mistake")
-	n2.runRondo(0, "join-token", "revoke", "mistake")
+	n2.runRondo(0, "join-token", "delete", "mistake")
 	n4.wantCommandFails("was revoked", "join", n3.api, "--token", revoked.Token)
 	fresh := n3.runForJoinToken("join-token", "create", "second").Token
 	n1.wantCommandFails("must join again with --replace", "join", n3.api, "--token", fresh)

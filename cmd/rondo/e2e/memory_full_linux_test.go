@@ -199,7 +199,7 @@ func TestMemoryFull(t *testing.T) {
 	}
 	restartAll()
 	mustWrite("PUT", "/v1/cluster/retention", `{"closed_days":7,"archive":"none"}`)
-	s.runClusterCommand(t, 0, "keep-inactive", "--contacts", "7")
+	s.runClusterCommand(t, 0, "retention", "--inactive-contacts", "7")
 	s.awaitFindings(t, 0, "state=well accepts_work=true")
 	mustWrite("POST", "/v1/conversations", `{"inbox":"in","from":{"address":"new"}}`)
 	if status, page := s.submitAsVisitor(t, rejectedForm); status != http.StatusOK {

@@ -112,6 +112,7 @@ func TestRestoresSnapshotOfRelease(t *testing.T) {
 			s.setClockTo(t, want.Started)
 			s.start(t)
 			s.awaitReady(t)
+			mustRunRondo(t, "resume", "--server", s.url)
 			wantSameResponses(t, releasedState(t, r), want, []nodeClient{s.nodeClient})
 			s.stop(t)
 		})
@@ -144,7 +145,7 @@ func renumberLaterOffers(t *testing.T, byPath map[string]any, saved, restored ui
 
 func restoreReleasedSnapshot(t *testing.T, r released.Release, s *testServer) {
 	t.Helper()
-	p := startProcess(t, "rondo snapshot restore", nil, s.binaryPath(), "snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.configPath())
+	p := startProcess(t, "rondo restore", nil, s.binaryPath(), "restore", releasedFile(r, ".snapshot"), "--config", s.configPath())
 	if code := p.wait(t, timeout); code != 0 {
 		t.Fatalf("%d\n%s", code, p.stderr)
 	}

@@ -39,7 +39,7 @@ func TestRestartWithoutAQuorum(t *testing.T) {
 		}
 		tokens[id] = created.Secret
 	}
-	asAdmin("token", "revoke", "revoked")
+	asAdmin("token", "delete", "revoked")
 	b.kill(t)
 	for range 2 { // the first restart must not lose the record
 		a.restart(t)

@@ -35,7 +35,7 @@ func TestRestoreEncrypted(t *testing.T) {
 	old.start(t, "--backup-to", dir, "--backup-recipients", recipient)
 	old.awaitReady(t)
 	old.requestWithRetry(t, "PUT", "/v1/agents/ann", `{"name":"Ann"}`).want(t, http.StatusCreated, `{}`)
-	if name := mustRunRondo(t, "backup", "now", "--server", old.url); !strings.HasSuffix(name, ".age\n") {
+	if name := mustRunRondo(t, "backup", "create", "--server", old.url); !strings.HasSuffix(name, ".age\n") {
 		t.Errorf("it made %s", name)
 	}
 	eventually(t, "the list of what was removed", func() error {

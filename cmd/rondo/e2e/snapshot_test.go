@@ -90,23 +90,23 @@ func TestSnapshotSaveRestore(t *testing.T) {
 	}
 
 	s := newSingleNodeServer(t, "m1")
-	output := mustRunRondo(t, "snapshot", "restore", file, "--config", s.configPath())
+	output := mustRunRondo(t, "restore", file, "--config", s.configPath())
 	if !strings.Contains(output, "rondo server --config "+s.configPath()) {
 		t.Errorf("restore does not say what to do next:\n%s", output)
 	}
-	wantCommandRejected(t, "not empty", "snapshot", "restore", file, "--config", s.configPath())
+	wantCommandRejected(t, "--replace", "restore", file, "--config", s.configPath())
 	backups := t.TempDir()
 	s.start(t, "--backup-to", backups)
 	s.awaitReady(t)
-	wantContains(t, output, "run: rondo resume")
-	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":false}}`)
-	wantCommandRejected(t, "backups are on hold", "backup", "now", "--server", s.url)
+	wantContains(t, output, "rondo resume")
+	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
+	wantCommandRejected(t, "backups are on hold", "backup", "create", "--server", s.url)
 	if written, _ := os.ReadDir(backups); len(written) > 0 {
 		t.Errorf("the restored cluster wrote %v", written)
 	}
 	mustRunRondo(t, "resume", "--server", s.url)
 	s.backUp(t)
-	wantCommandRejected(t, "stop the node first", "snapshot", "restore", file, "--config", s.configPath())
+	wantCommandRejected(t, "stop", "restore", file, "--replace", "--config", s.configPath())
 	if id := s.clusterID(t); id == old || id == "" {
 		t.Errorf("the new cluster is %q, the old one %q", id, old)
 	}
@@ -174,7 +174,7 @@ func TestRestoreRejectsInvalidInput(t *testing.T) {
 		"newer version":  bad("newer", func(b []byte) []byte { b[14] = 9; return b }), // the format in the header
 		"cannot be read": bad("other", func([]byte) []byte { return []byte("a text that is no snapshot") }),
 	} {
-		wantCommandRejected(t, message, "snapshot", "restore", file, "--config", s.configPath(), "--data-dir", empty)
+		wantCommandRejected(t, message, "restore", file, "--config", s.configPath(), "--data-dir", empty)
 		wantCommandRejected(t, message, "snapshot", "inspect", file)
 	}
 	if left, _ := os.ReadDir(empty); len(left) > 0 {

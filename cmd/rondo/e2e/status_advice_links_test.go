@@ -64,7 +64,7 @@ func TestLeaderWithoutItsBackupDirectoryHandsOver(t *testing.T) {
 	leader := all[slices.IndexFunc(all, func(s *testServer) bool { return s.id == id })]
 	leader.backUp(t)
 	must(t, os.Rename(filepath.Join(leader.dir, "backups"), filepath.Join(leader.dir, "moved")))
-	if code, _, _ := runRondo(t, "backup", "now", "--server", leader.url); code == 0 {
+	if code, _, _ := runRondo(t, "backup", "create", "--server", leader.url); code == 0 {
 		t.Fatal("a backup succeeded without its directory")
 	}
 	leader.awaitStatusAdvice(t, 0, id+" gave up leadership", "backup destination")

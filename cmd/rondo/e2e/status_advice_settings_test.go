@@ -118,7 +118,7 @@ func TestAdviceOnBackups(t *testing.T) {
 	b.restart(t, "--backup-to", dir)
 	a.awaitFindings(t, 0, "backups_scheduled=true:n2")
 
-	runRondo(t, "backup", "now", "--server", a.url)
+	runRondo(t, "backup", "create", "--server", a.url)
 	a.awaitFindings(t, 0, "backups_failing=true:n1", dir, "backup.to")
 	a.awaitMetricLine(t, `rondo_backup_failing{place="`+dir+`"} 1`)
 	a.awaitMetricLine(t, `rondo_backup_last_success_timestamp_seconds{place="`+dir+`"} 0`)
@@ -326,7 +326,7 @@ func TestAdviceOnWebhooks(t *testing.T) {
 	_, output, problem := runRondo(t, "webhook", "test", "crm", "--server", s.url)
 	wantContains(t, output+problem, "502")
 
-	s.runClusterCommand(t, 0, "keep-history", "7")
+	s.runClusterCommand(t, 0, "retention", "--history", "7")
 	after(8 * 24 * time.Hour)
 	awaitWebhook(`"last_missed_at":"`)
 

@@ -107,7 +107,7 @@ func (s *testServer) wipeDataDir(t *testing.T) {
 func (s *testServer) backUp(t *testing.T) {
 	t.Helper()
 	eventually(t, "a backup", func() error { // a scheduled one may be in progress
-		if code, output, problem := runRondo(t, "backup", "now", "--server", s.url); code != 0 {
+		if code, output, problem := runRondo(t, "backup", "create", "--server", s.url); code != 0 {
 			return errorText(output + problem)
 		}
 		return nil
@@ -117,7 +117,7 @@ func (s *testServer) backUp(t *testing.T) {
 // wantBackupsPaused checks that a backup is rejected as on hold, with a pointer to command.
 func (s *testServer) wantBackupsPaused(t *testing.T, command string) {
 	t.Helper()
-	code, _, problem := runRondo(t, "backup", "now", "--server", s.url)
+	code, _, problem := runRondo(t, "backup", "create", "--server", s.url)
 	if code != 1 || !strings.Contains(problem, backup.ErrPaused.Error()) || !strings.Contains(problem, command) {
 		t.Errorf("exit code %d, want 1, %q and %q:\n%s", code, backup.ErrPaused, command, problem)
 	}

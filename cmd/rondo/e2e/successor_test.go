@@ -34,7 +34,7 @@ func (j joinMachine) awaitResponse(path, want string) {
 func (j joinMachine) takeBackup() (name string) {
 	j.t.Helper()
 	eventually(j.t, j.id+" takes a backup", func() error {
-		output, ok := j.tryRondo("backup", "now")
+		output, ok := j.tryRondo("backup", "create")
 		if !ok {
 			return errorText(output)
 		}
@@ -67,7 +67,7 @@ func TestFailoverWithLostWrites(t *testing.T) {
 {"method":"PUT","path":"/v1/contacts/bob","body":{"name":"Bob"}}
 {"method":"POST","path":"/v1/conversations","body":{"id":"c2","inbox":"sms","contact":"bob"}}
 `)
-	primary.runPageCommands("rondo batch more.ndjson", "rondo token revoke leaked", "rondo backup now", "rondo events copy --to export --once")
+	primary.runPageCommands("rondo batch more.ndjson", "rondo token delete leaked", "rondo backup create", "rondo events copy --to export --once")
 	eventually(t, "the revocation is listed", func() error {
 		if list := readBackupRemovalLists(t, c.backups); !regexp.MustCompile(`"leaked",[^}]*revision`).MatchString(list) {
 			return errorText(list)
@@ -145,7 +145,7 @@ func TestRehearsalsNeverStopProduction(t *testing.T) {
 		{staging, restore + confirmed + " --cluster-advertise " + portAt(member.port, 0, 1)},
 		{member, restore},
 		{member, "rondo recover --yes" + confirmed}, // of the restored copy
-		{member, "rm -r data; rondo snapshot restore --config rondo.toml " + filepath.Join(c.backups, saved)},
+		{member, "rm -r data; rondo restore --config rondo.toml " + filepath.Join(c.backups, saved)},
 	} {
 		production.kill()
 		rehearsal.on.runPageCommands(rehearsal.command, "sudo systemctl start rondo")

@@ -98,7 +98,7 @@ func (w *realWeek) Restore() {
 	}
 	restored := newSingleNodeServer(t, "m1")
 	restored.writeConfig(t, fmt.Sprintf("webhook_hosts = [%q]\n", w.host())+readFile(t, restored.configPath()))
-	mustRunRondo(t, "snapshot", "restore", w.snapshot, "--config", restored.configPath())
+	mustRunRondo(t, "restore", w.snapshot, "--config", restored.configPath())
 	must(t, os.WriteFile(restored.secretsKeyPath(), []byte(readFile(t, w.nodes[0].secretsKeyPath())), 0o600))
 	restored.start(t)
 	restored.awaitReady(t)

@@ -267,7 +267,7 @@ func (j joinMachine) recoverLostConversations(member joinMachine) (listed string
 func (j joinMachine) wantSignedHistoryWithBreak() {
 	j.t.Helper()
 	report := j.runPageCommands("rondo checkpoint > today.checkpoint", "rondo checkpoint key > rondo.pub",
-		"rondo events copy --to export --once", "rondo verify export --key rondo.pub --checkpoint today.checkpoint")
+		"rondo events copy --to export --once", "rondo verify export --public-key rondo.pub --checkpoint today.checkpoint")
 	wantContains(j.t, report, "Restored or recovered at event")
 }
 

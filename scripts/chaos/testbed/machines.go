@@ -91,7 +91,7 @@ func (b *Testbed) BootstrapFromSnapshot(save func() (file string, err error)) er
 		return err
 	}
 	first.current.founders = ""
-	restore := exec.Command(first.args[0], append([]string{"snapshot", "restore", file}, first.flags()...)...)
+	restore := exec.Command(first.args[0], append([]string{"restore", file}, first.flags()...)...)
 	restore.Env = cleanEnvironment()
 	if out, err := restore.CombinedOutput(); err != nil {
 		return fmt.Errorf("restore a snapshot: %w: %s", err, out)

@@ -25,7 +25,6 @@ type signatureFlags struct {
 
 func (f *signatureFlags) addTo(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.keys, "public-key", nil, "file with the cluster's public key; repeat it if the key was replaced")
-	flags.VarPF(flags.Lookup("public-key").Value, "key", "", "former name of --public-key").Hidden = true
 	flags.StringArrayVar(&f.checkpoints, "checkpoint", nil, "file with a checkpoint; repeat it to check that the newest extends the others")
 	flags.Uint64Var(&f.from, "from", 0, "check signatures from the event with this number, if earlier ones are deleted or unsigned")
 }

@@ -43,7 +43,7 @@ func Command(defaults []string) *cobra.Command {
 
 func (c *command) backupNowCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "create", Aliases: []string{"now"}, Short: "Create a backup and wait until it is verified", Args: cobra.NoArgs,
+		Use: "create", Short: "Create a backup and wait until it is verified", Args: cobra.NoArgs,
 		Long: `Make a node write a backup to every location, read it back and verify it. The
 backup's name is printed to standard output, and progress to standard error. The
 backup continues if you interrupt the command.`,

@@ -22,18 +22,6 @@ func (o *options) confirmDeletion(cmd *cobra.Command, preview string, yes bool) 
 	return cli.ErrDeclined
 }
 
-// previewAndConfirm is confirmDeletion with the response of path as the preview.
-func previewAndConfirm[V any](o *options, cmd *cobra.Command, path string, describe func(V) string, yes bool) error {
-	var preview string
-	if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
-		preview, err = fetchPreview(ctx, c, path, describe)
-		return err
-	}); err != nil {
-		return err
-	}
-	return o.confirmDeletion(cmd, preview, yes)
-}
-
 // fetchPreview describes the response of path. The command continues without a preview if an older release lacks the route.
 func fetchPreview[V any](ctx context.Context, c *client.Client, path string, describe func(V) string) (string, error) {
 	var preview V

@@ -21,30 +21,21 @@ func TestDeletionIsPreviewedAndConfirmed(t *testing.T) {
 		if r.Method == http.MethodPut {
 			written.Store(true)
 		}
-		if r.URL.Query().Get("closed_days") == "91" { // as from an older release
-			w.Header().Set("Content-Type", "application/problem+json")
-			w.WriteHeader(http.StatusNotFound)
-			_, _ = w.Write([]byte(`{"status":404,"code":"not_found"}`))
-			return
-		}
 		_, _ = w.Write([]byte(`{"due":3,"contacts":50,"oldest_at":"2001-02-03T04:05:06Z","history_mib":1024,"used":{"history_mib":900}}`))
 	}))
 	defer server.Close()
 	for args, preview := range map[string]string{
-		"keep 90":                          "Would archive and delete 3 closed conversations",
-		"keep 90 --archive none":           "Would delete 3 closed conversations",
-		"keep 91":                          "cannot show what would be deleted",
-		"keep-history 30":                  "from 2001-02-03 to",
-		"keep-history 36500":               "No event is that old",
-		"keep-inactive --contacts 30":      "Would delete 50 contacts",
-		"limits --history-mib 100":         "oldest 800 MiB",
-		"limits --history-mib 950":         "",
-		"keep-inactive --contacts forever": "",
-		"keep --forever":                   "",
-
-		"retention --closed 90d --history 30d": "3 closed conversations now.\nWould delete the events",
-		"retention --inactive-contacts 30d":    "Would delete 50 contacts",
-		"retention --history forever":          "",
+		"retention --closed 90":                 "Would archive and delete 3 closed conversations",
+		"retention --closed 90 --archive none":  "Would delete 3 closed conversations",
+		"retention --closed 90d --history 30d":  "3 closed conversations now.\nWould delete the events",
+		"retention --history 30":                "from 2001-02-03 to",
+		"retention --history 36500":             "No event is that old",
+		"retention --inactive-contacts 30d":     "Would delete 50 contacts",
+		"retention --inactive-contacts forever": "",
+		"retention --closed forever":            "",
+		"retention --history forever":           "",
+		"limits --history-mib 100":              "oldest 800 MiB",
+		"limits --history-mib 950":              "",
 	} {
 		for _, c := range []struct {
 			isTerminal   bool
@@ -55,8 +46,7 @@ func TestDeletionIsPreviewedAndConfirmed(t *testing.T) {
 			o := &options{servers: []string{server.URL}, timeout: defaultTimeout, format: formatText}
 			o.canPrompt = func() bool { return c.isTerminal }
 			cmd := &cobra.Command{SilenceUsage: true}
-			cmd.AddCommand(o.retentionCommand(), o.historyRetentionCommand(), o.inactiveRetentionCommand(), o.limitsCommand())
-			cmd.AddCommand(o.retentionPeriodsCommand())
+			cmd.AddCommand(o.retentionCommand(), o.limitsCommand())
 			var stdout, stderr bytes.Buffer
 			cmd.SetIn(strings.NewReader(c.answer))
 			cmd.SetOut(&stdout)
@@ -73,7 +63,7 @@ func TestDeletionIsPreviewedAndConfirmed(t *testing.T) {
 
 func TestInvalidSettingIsRejectedBeforeThePreview(t *testing.T) {
 	for _, args := range []string{
-		"keep 6", "keep 90 --archive tape", "keep-history 1", "keep-history 36501", "keep-inactive --contacts 36501",
+		"retention --closed 6", "retention --history 1", "retention --history 36501", "retention --inactive-contacts 36501",
 		"limits --history-mib 1", "limits --history-mib 100 --idempotency-keys 5",
 	} {
 		out, writes, err := runCommand(t, 200, "{}", strings.Fields(args)...)

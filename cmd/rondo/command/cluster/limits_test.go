@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestWordingOfLimitsHistoryAndPurge(t *testing.T) {
+func TestWordingOfLimitsAndPurge(t *testing.T) {
 	const limits = `{"idempotency_keys":10000000,"history_mib":64,"used":{"idempotency_keys":3,"history_mib":0}}`
 	// One response serves as the purge point and as the list of nodes.
 	const purge = `{"index":5,"at":"noon","items":[{"id":"n3","reachable":%t,"purged":{"index":5}}]}`
@@ -15,9 +15,6 @@ func TestWordingOfLimitsHistoryAndPurge(t *testing.T) {
 		fails                bool
 	}{
 		{"limits", limits, "Idempotency keys: 3 of 10000000\nEvent history:    0 of 64 MiB", false},
-		{"keep-history", `{"days":null}`, "no retention period", false},
-		{"keep-history 7", `{"days":7}`, "deleted after 7 days", false},
-		{"keep-history --forever", `{"days":null}`, "no retention period", false},
 		{"finish-upgrade", `{}`, "the upgrade is finished", false},
 		{"purge", fmt.Sprintf(purge, true), "Every node has purged", false},
 		{"purge", fmt.Sprintf(purge, false), "not confirmed on n3", true},

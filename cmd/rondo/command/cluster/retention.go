@@ -3,14 +3,12 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -34,52 +32,6 @@ const (
 	maxDueCount = 10_000
 	archiveNone = "none"
 )
-
-func (o *options) retentionCommand() *cobra.Command {
-	var forever, yes bool
-	var archive string
-	cmd := &cobra.Command{
-		Use:    "keep [DAYS]",
-		Short:  "Set the retention period of closed conversations",
-		Long:   formerRetentionHelp,
-		Hidden: true,
-		Args:   cobra.MaximumNArgs(1),
-	}
-	cmd.Flags().BoolVar(&forever, "forever", false, "keep closed conversations indefinitely")
-	cmd.Flags().StringVar(&archive, "archive", "", `"backups" archives conversations to backup.to before deleting them; "none" does not (default "backups")`)
-	addYesFlag(cmd, &yes)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		switch {
-		case forever && len(args)+len(archive) > 0:
-			return cli.UsageErrorf("pass either a number of days or --forever")
-		case forever:
-			return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodPut, retentionPath, retentionPolicy{})
-		case len(args) == 0 && archive != "":
-			return cli.UsageErrorf("--archive requires a number of days")
-		case len(args) == 0:
-			return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodGet, retentionPath, nil)
-		}
-		days, err := strconv.ParseUint(cli.Days.ConvertIfDuration(args[0]), 10, 32)
-		if err != nil || days == 0 {
-			return cli.UsageErrorf("%q is not a number of days; use --forever to keep conversations indefinitely", args[0])
-		}
-		if err := checkRange("DAYS", days, fsm.MinClosedDays, fsm.MaxClosedDays); err != nil {
-			return err
-		}
-		if archive != "" && archive != fsm.ArchiveBackups && archive != archiveNone {
-			return fmt.Errorf("--archive: %q is unknown; use %q or %q", archive, fsm.ArchiveBackups, archiveNone)
-		}
-		n, policy := uint32(days), retentionPolicy{}
-		if policy.ClosedDays = &n; archive != "" {
-			policy.Archive = &archive
-		}
-		if err := previewAndConfirm(o, cmd, policy.previewPath(), policy.describeDeletion, yes); err != nil {
-			return err
-		}
-		return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodPut, retentionPath, policy)
-	}
-	return cmd
-}
 
 func (p retentionPolicy) previewPath() string {
 	return fmt.Sprint(retentionPath, "/preview?closed_days=", *p.ClosedDays)
@@ -144,42 +96,6 @@ const historyRetentionPath = "/v1/cluster/history-retention"
 type historyRetention struct {
 	Days     *uint32 `json:"days"` // nil: no period
 	OldestAt string  `json:"oldest_at,omitempty"`
-}
-
-func (o *options) historyRetentionCommand() *cobra.Command {
-	var forever, yes bool
-	cmd := &cobra.Command{
-		Use:    "keep-history [DAYS]",
-		Short:  "Set the retention period of events, decisions and presence history",
-		Long:   formerRetentionHelp,
-		Hidden: true,
-		Args:   cobra.MaximumNArgs(1),
-	}
-	cmd.Flags().BoolVar(&forever, "forever", false, "remove the retention period")
-	addYesFlag(cmd, &yes)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		switch {
-		case forever && len(args) > 0:
-			return cli.UsageErrorf("pass either a number of days or --forever")
-		case forever:
-			return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{})
-		case len(args) == 0:
-			return requestAndPrintSetting[historyRetention](o, cmd, http.MethodGet, historyRetentionPath, nil)
-		}
-		days, err := strconv.ParseUint(cli.Days.ConvertIfDuration(args[0]), 10, 32)
-		if err != nil || days == 0 {
-			return cli.UsageErrorf("%q is not a number of days; use --forever to remove the period", args[0])
-		}
-		if err := checkRange("DAYS", days, fsm.MinHistoryDays, fsm.MaxHistoryDays); err != nil {
-			return err
-		}
-		wanted := historyRetention{Days: new(uint32(days))}
-		if err := previewAndConfirm(o, cmd, historyRetentionPath, wanted.describeDeletion, yes); err != nil {
-			return err
-		}
-		return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, wanted)
-	}
-	return cmd
 }
 
 func (h historyRetention) describeDeletion(current historyRetention) string {

@@ -37,7 +37,6 @@ delete, and asks on a terminal unless you pass --yes.`
   rondo cluster retention --inactive-conversations 90d --inactive-contacts 730d --dry-run
   rondo cluster retention --closed forever`
 
-	formerRetentionHelp = "This command remains for existing scripts. See: rondo cluster retention --help"
 )
 
 // A periodFlag is a retention period on the command line.
@@ -59,7 +58,7 @@ func (p *periodFlag) readFrom(flags *pflag.FlagSet) (err error) {
 	if p.isSet && text == "" {
 		return cli.UsageErrorf(`--%s is empty: use a number of days, such as 90d, or "forever"`, p.name)
 	}
-	p.days, err = parsePeriod("--"+p.name, text, nil)
+	p.days, err = parsePeriod("--"+p.name, text)
 	return err
 }
 
@@ -92,7 +91,7 @@ type retentionChange struct {
 	preview string // what it would delete; "" if it only removes periods
 }
 
-func (o *options) retentionPeriodsCommand() *cobra.Command {
+func (o *options) retentionCommand() *cobra.Command {
 	var r retentionFlags
 	cmd := &cobra.Command{
 		Use: "retention", Short: "Show or set how long conversations, contacts and events are kept", Args: cobra.NoArgs,

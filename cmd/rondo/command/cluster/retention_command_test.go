@@ -30,3 +30,23 @@ func TestRetentionWritesNothingIfOneFlagIsInvalid(t *testing.T) {
 		}
 	}
 }
+
+func TestRetentionDescribesPeriodsAndProgress(t *testing.T) {
+	for _, c := range []struct{ flags, response, want string }{
+		{"", `{}`, "Closed conversations are kept indefinitely"},
+		{"", `{}`, "The event history has no retention period"},
+		{"", `{"days":7}`, "deleted after 7 days"},
+		{"", `{"closed_days":90,"archive":"none","forgotten":7,"due":10000}`,
+			"They are not archived.\nDeleted so far: 7. Due for deletion: 10000 or more."},
+		{"", `{"closed_days":90,"archive":"backups","due":3,"problem":"no room"}`,
+			"backup destinations first.\nDeleted so far: 0. Due for deletion: 3.\nDeletion is blocked: no room"},
+		{"", `{"conversation_days":90,"closed_conversations":4}`, "after 90 days. Closed so far: 4.\nInactive contacts are never deleted."},
+		{"--inactive-contacts 730 --dry-run", `{"contacts":2,"kept_for_history":3}`,
+			"delete 2 contacts, including 0 with an owner.\nWould keep 3 inactive contacts until their events"},
+	} {
+		out, _, err := runCommand(t, 200, c.response, strings.Fields("retention "+c.flags)...)
+		if err != nil || !strings.Contains(out, c.want) {
+			t.Errorf("%s: got %q and %v, want %q", c.response, out, err, c.want)
+		}
+	}
+}

@@ -1,18 +1,14 @@
 package cluster
 
 import (
-	"context"
 	"fmt"
-	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
 
-	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/httpapi/client"
 )
 
 const inactiveRetentionPath = "/v1/cluster/inactive-retention"
@@ -23,61 +19,10 @@ type inactivePeriods struct {
 	ContactDays      *uint32 `json:"contact_days"`
 }
 
-func (o *options) inactiveRetentionCommand() *cobra.Command {
-	var conversations, contacts string
-	var dryRun, yes bool
-	cmd := &cobra.Command{
-		Use:    "keep-inactive",
-		Short:  "Close inactive conversations and delete inactive contacts",
-		Long:   formerRetentionHelp,
-		Hidden: true,
-		Args:   cobra.NoArgs,
-	}
-	cmd.Flags().StringVar(&conversations, "conversations", "", "close conversations after this many days (at least 7), or \"forever\"")
-	cmd.Flags().StringVar(&contacts, "contacts", "", "delete contacts after this many days (at least 7), or \"forever\"")
-	cli.SetFlagType(cmd.Flags().Lookup("conversations"), cli.DurationType)
-	cli.SetFlagType(cmd.Flags().Lookup("contacts"), cli.DurationType)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count what would be closed and deleted now, and change nothing")
-	addYesFlag(cmd, &yes)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if conversations == "" && contacts == "" && !dryRun {
-			return requestAndPrintSetting[inactiveStatus](o, cmd, http.MethodGet, inactiveRetentionPath, nil)
-		}
-		var periods inactivePeriods
-		err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-			_, err := c.Do(ctx, http.MethodGet, inactiveRetentionPath, nil, &periods)
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		if periods.ConversationDays, err = parsePeriod("--conversations", conversations, periods.ConversationDays); err != nil {
-			return err
-		}
-		if periods.ContactDays, err = parsePeriod("--contacts", contacts, periods.ContactDays); err != nil {
-			return err
-		}
-		if dryRun {
-			return requestAndPrintSetting[inactivePreview](o, cmd, http.MethodGet, periods.previewPath(), nil)
-		}
-		if isNumberOfDays(conversations) || isNumberOfDays(contacts) {
-			if err := previewAndConfirm(o, cmd, periods.previewPath(), inactivePreview.describeDeletion, yes); err != nil {
-				return err
-			}
-		}
-		return requestAndPrintSetting[inactiveStatus](o, cmd, http.MethodPut, inactiveRetentionPath, periods)
-	}
-	return cmd
-}
-
-func isNumberOfDays(period string) bool { return period != "" && period != "forever" }
-
-// parsePeriod returns the days that a flag sets, or current if its value is empty.
-func parsePeriod(flag, value string, current *uint32) (*uint32, error) {
+// parsePeriod returns the days that a flag sets, or nil for "forever" or no value.
+func parsePeriod(flag, value string) (*uint32, error) {
 	switch days, err := strconv.ParseUint(cli.Days.ConvertIfDuration(value), 10, 32); {
-	case value == "":
-		return current, nil
-	case value == "forever":
+	case value == "", value == "forever":
 		return nil, nil
 	case err != nil || days < fsm.MinClosedDays:
 		return nil, cli.UsageErrorf("%s: %q is not a valid period; use a whole number of days that is at least %d, such as 90d, or \"forever\"",
@@ -126,7 +71,6 @@ type inactivePreview struct {
 	Partial              bool `json:"partial"`
 }
 
-func (p inactivePreview) text() string { return p.describeDeletion() + "\nNothing was changed." }
 
 func (p inactivePreview) describeDeletion() string {
 	message := fmt.Sprintf("Would close %s, including %s.\nWould delete %s, including %d with an owner.\n",

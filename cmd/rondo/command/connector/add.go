@@ -77,7 +77,7 @@ func addCommand(o *cli.Options) *cobra.Command {
 	links, address := false, ""
 	kinds := creatableKinds()
 	cmd := &cobra.Command{
-		Use: "create KIND", Aliases: []string{"add"}, Short: "Connect a message provider interactively", Args: cobra.ExactArgs(1),
+		Use: "create KIND", Short: "Connect a message provider interactively", Args: cobra.ExactArgs(1),
 		Long: fmt.Sprintf(addHelp, strings.Join(kinds, ", ")),
 		Example: `  rondo connector create whatsapp --inbox support
   rondo connector create form --team sales --setting redirect=https://www.example.com/thanks

@@ -176,7 +176,7 @@ func (t joinToken) state(now time.Time) string {
 
 func revokeTokenCommand(o *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "delete ID", Aliases: []string{"revoke"}, Short: "Delete a join token; nodes that have joined with it stay",
+		Use: "delete ID", Short: "Delete a join token; nodes that have joined with it stay",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if strings.HasPrefix(args[0], secret.Prefix) { // a URL is logged

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"text/tabwriter"
 
+	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/backup"
-	"github.com/rondohq/rondo/cmd/rondo/command/snapshot"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm/store"
@@ -179,9 +179,16 @@ func (s *backupSource) download(ctx context.Context, e backup.Entry) (loaded loa
 	return loaded, err
 }
 
+// readBackup reads and closes body, and checks that a cluster can be created from the state.
 func readBackup(name string, body io.ReadCloser) (loadedBackup, error) {
-	state, err := snapshot.Read(name, body)
-	return loadedBackup{name, state}, err
+	state, err := archive.Read(body)
+	if err = errors.Join(err, body.Close()); err != nil {
+		return loadedBackup{}, fmt.Errorf("%s: %w; nothing was restored", name, err)
+	}
+	if state.Index == 0 || state.Term == 0 {
+		return loadedBackup{}, fmt.Errorf("%s is empty: it was taken before the first leader was elected; nothing was restored", name)
+	}
+	return loadedBackup{name, state}, nil
 }
 
 // printBackups lists the backups.

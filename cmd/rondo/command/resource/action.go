@@ -32,9 +32,6 @@ type action struct {
 	supportsWait bool // --wait waits for the conversation's assignee
 
 	repeatsDecision bool // if the request leads to no decision, its response has the conversation's latest one
-
-	formerName string // a released name that still works
-	hidden     bool   // another command does the same, so the help omits this one
 }
 
 // confirmedMarker is the pointer of a confirmation flag, which is required but not sent.
@@ -43,11 +40,6 @@ const confirmedMarker = "!"
 // argField returns a field that stores argument n at pointer in the request body.
 func argField(n int, pointer string) catalog.Field {
 	return catalog.Field{Pointer: fmt.Sprintf("{%d}%s", n, pointer)}
-}
-
-func hideAction(a action) action {
-	a.hidden = true
-	return a
 }
 
 // addAction adds a to cmd, creating the parent command a.under if necessary.
@@ -79,7 +71,6 @@ var parentShortHelp = map[string]string{
 
 func (a action) command(o *cli.Options) *cobra.Command {
 	cmd := &cobra.Command{Use: a.use, Short: a.short, Args: cobra.ExactArgs(len(a.args)), ValidArgsFunction: completeArgs(o, a.args...)}
-	cmd.Aliases, cmd.Hidden = strings.Fields(a.formerName), a.hidden
 	if !a.isWrite() && len(a.args) > 0 && a.args[0] == "conversations" {
 		cmd.Annotations = readOnlyAnnotation
 	}

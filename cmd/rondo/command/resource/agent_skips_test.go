@@ -11,7 +11,7 @@ const sampleSkips = `{"agent":"ana","since":null,"until":null,"total":12,"by_rea
 
 // TestSkipReasonsAreShown checks that the commonest reason comes first, and that a partial list says so.
 func TestSkipReasonsAreShown(t *testing.T) {
-	out, requests, err := runCommand(t, 200, sampleSkips, "agent", "passed-over", "ana", "--page-token", "YXQ")
+	out, requests, err := runCommand(t, 200, sampleSkips, "agent", "skipped", "ana", "--page-token", "YXQ")
 	if err != nil || requests[0].line != "GET /v1/agents/ana/passed-over?page_token=YXQ" {
 		t.Fatalf("%v %+v", err, requests)
 	}
@@ -21,7 +21,7 @@ func TestSkipReasonsAreShown(t *testing.T) {
 			t.Errorf("%q is missing in\n%s", line, out)
 		}
 	}
-	if out, _, err := runCommand(t, 200, sampleSkips, "agent", "passed-over", "ana", "-o", "name"); err != nil || out != "42.0\n" {
+	if out, _, err := runCommand(t, 200, sampleSkips, "agent", "skipped", "ana", "-o", "name"); err != nil || out != "42.0\n" {
 		t.Errorf("names: %q, %v", out, err)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -35,7 +34,6 @@ its members change.`
 	groupExamples = `  rondo group create night --members ana,ben
   rondo group members add night cleo`
 
-	presenceHelp = "This command remains for existing scripts. See: rondo agent --help"
 )
 
 var (
@@ -123,7 +121,7 @@ var agentActions = append([]action{
 	presenceAction("break AGENT", "Put an agent on a break", "in_break"),
 	presenceAction("unavailable AGENT", "Set an agent to unavailable", "unavailable"),
 	{use: "summary AGENT", short: "Show what an agent missed and their position in each rotation", args: []string{"agents"}, route: "GET /v1/agents/{0}/inbox-summary", fields: []catalog.Field{sinceField}, show: showAwaySummary},
-	{use: "skipped AGENT", formerName: "passed-over", short: "Show how often and why an agent was skipped",
+	{use: "skipped AGENT", short: "Show how often and why an agent was skipped",
 		args: []string{"agents"}, route: "GET /v1/agents/{0}/passed-over",
 		fields: []catalog.Field{sinceField, {Pointer: "?until", Kind: catalog.PastTime, Flag: "until", Help: "end of the period"},
 			{Pointer: "?page_token", Kind: catalog.Text, Flag: "page-token", Help: "page token from the previous output"}}, show: showSkipSummary},
@@ -137,10 +135,6 @@ var agentActions = append([]action{
 		args: []string{"agents", ""}, route: "POST /v1/agents/{0}/identity/decline-email",
 		fields: []catalog.Field{argField(1, "/issuer_email")}, show: showFields},
 	{parent: "identity", use: "unlink AGENT", short: "Unlink the SSO account and sign the agent out; the next sign-in links it again", args: []string{"agents"}, route: "DELETE /v1/agents/{0}/identity", show: showFields},
-}, slices.Concat(calendarActions(catalog.Agent), presenceActions)...)
-
-// presenceActions belong to both the agent command and the hidden presence command.
-var presenceActions = []action{
 	{use: "heartbeat AGENT", short: "Renew an agent's presence lease", args: []string{"agents"},
 		route: "POST /v1/agents/{0}/heartbeat", show: showPresence},
 	{use: "unplan AGENT", short: "Cancel a planned status change", args: []string{"agents"},
@@ -149,7 +143,7 @@ var presenceActions = []action{
 	{use: "end-wrap-up AGENT", short: "End an agent's wrap-up time early", args: []string{"agents"},
 		route: "DELETE /v1/agents/{0}/wrap-up", show: showPresence},
 	historyAction,
-}
+}, calendarActions(catalog.Agent)...)
 
 var historyAction = action{
 	use: "history AGENT", short: "Show an agent's presence history, newest first", args: []string{"agents"}, route: "GET /v1/agents/{0}/presence/history", fields: []catalog.Field{
@@ -171,29 +165,6 @@ var groupActions = []action{
 	{use: "delete GROUP", short: "Delete a group that is not in use", args: []string{"groups"}, route: "DELETE /v1/groups/{0}", show: showDeleted},
 	{parent: "members", use: "add GROUP AGENT", short: "Add an agent to a group", args: []string{"groups", "agents"}, route: "PUT /v1/groups/{0}/members/{1}", show: showStateSummary(catalog.Group)},
 	{parent: "members", use: "remove GROUP AGENT", short: "Remove an agent from a group", args: []string{"groups", "agents"}, route: "DELETE /v1/groups/{0}/members/{1}", show: showStateSummary(catalog.Group)},
-}
-
-// presenceCommand returns a hidden command for released scripts. It sends the same requests as `rondo agent`.
-func presenceCommand(defaults []string) *cobra.Command {
-	o := cli.New(defaults)
-	cmd := &cobra.Command{
-		Use: "presence", Short: "Manage agents' presence", Long: presenceHelp + "\n\n" + cli.ExitHelp,
-		Hidden: true,
-	}
-	o.AddFlags(cmd)
-	listed := listCommand(o, catalog.Agent)
-	listed.Short = "List agents with their presence"
-	cmd.AddCommand(listed)
-	for _, a := range append([]action{
-		{use: "set AGENT", short: "Set an agent's status, now or at a later time", args: []string{"agents"}, route: "PUT /v1/agents/{0}/presence",
-			fields: []catalog.Field{{Pointer: "/status", Kind: catalog.Choice, Flag: "status", Choices: []string{"available", "away", "unavailable", "in_break"}, Help: "new status"},
-				reasonField, fromField, untilField, leaseField}, show: showPresence},
-		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, route: "GET /v1/agents/{0}", show: showResource},
-	}, presenceActions...) {
-		addAction(cmd, o, a)
-	}
-	enableIDSuggestions(cmd, o)
-	return cmd
 }
 
 const inviteHelp = `Print a link that lets an agent set their password. If the cluster has a public URL

@@ -31,17 +31,13 @@ the saved corrections, and can be repeated.`
 // calendarActions returns the calendar commands of agents or teams, apart from set.
 func calendarActions(kind *catalog.Resource) []action {
 	arg, args, path := strings.ToUpper(kind.Name), []string{kind.Plural}, kind.Path()+"/{0}/calendar"
-	remove := action{parent: "calendar", use: "delete " + arg, short: "Disconnect the calendar, and end its absences", args: args,
-		route: "DELETE " + path, show: showFields}
-	if kind == catalog.Agent {
-		remove.formerName = "remove"
-	}
 	return []action{
 		{parent: "calendar", use: "show " + arg, short: "Show the calendar's settings, and whether it can be read", args: args,
 			route: "GET " + path, show: showFields},
 		{parent: "calendar", use: "preview " + arg, short: "Show the coming absences, and which titles count", args: args,
 			route: "POST " + path + "/preview", body: cli.Doc{"url": ""}, show: showCalendarPreview},
-		remove,
+		{parent: "calendar", use: "delete " + arg, short: "Disconnect the calendar, and end its absences", args: args,
+			route: "DELETE " + path, show: showFields},
 	}
 }
 

@@ -39,7 +39,7 @@ func Commands(defaults []string, more ...ConnectorSubcommands) []*cobra.Command 
 	for _, g := range groups {
 		list = append(list, g.command(defaults))
 	}
-	list = append(list, presenceCommand(defaults), notificationCommand(defaults), tokenCommand(defaults), webhookCommand(defaults), connectorCommand(defaults, more))
+	list = append(list, notificationCommand(defaults), tokenCommand(defaults), webhookCommand(defaults), connectorCommand(defaults, more))
 	list = append(list, explainCommand(defaults), leadCommand(defaults))
 	for _, cmd := range list {
 		cli.UseClientExitCodes(cmd)

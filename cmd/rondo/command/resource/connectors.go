@@ -31,7 +31,7 @@ provider. "list" shows whether messages are arriving and why any were rejected.`
   rondo connector import chatwoot --dry-run`
 )
 
-var removeConnector = action{use: "delete CONNECTOR", formerName: "remove",
+var removeConnector = action{use: "delete CONNECTOR",
 	short: "Delete a connector; conversations are kept and new deliveries are rejected",
 	args:  []string{"connectors"},
 	route: "DELETE /v1/connectors/{0}", show: showDeleted}

@@ -132,7 +132,7 @@ func (a action) toConsoleCommand(of string) (consoleCommand, bool) {
 			c.Rest = "--" + f.Flag
 		}
 	}
-	return c, a.isWrite() && a.completeBody == nil && !a.hidden
+	return c, a.isWrite() && a.completeBody == nil
 }
 
 // commandsForConsole lists the commands for each request, the most specific first.

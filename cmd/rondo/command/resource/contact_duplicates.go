@@ -27,7 +27,7 @@ func duplicatesCommand(o *cli.Options) *cobra.Command {
 	var flags listFlags
 	merge := false
 	cmd := &cobra.Command{
-		Use: "duplicates", Aliases: []string{"doubles"}, Short: "List or merge duplicate contacts", Args: cobra.NoArgs,
+		Use: "duplicates", Short: "List or merge duplicate contacts", Args: cobra.NoArgs,
 		Long: "List duplicate contacts: contacts that have the same address in different formats.\n\nWith --merge, each set is " +
 			"merged into one contact, preferring a known contact,\nthen one with an owner, then the oldest. Merging cannot " +
 			"be undone, so review the\nlist first.",

@@ -24,7 +24,7 @@ func TestDuplicatesAreMerged(t *testing.T) {
 		default:
 			_, _ = io.WriteString(w, `{"id":"ann"}`)
 		}
-	}, "contact", "doubles", "--merge")
+	}, "contact", "duplicates", "--merge")
 	var merges []string
 	for _, send := range requests {
 		if strings.HasPrefix(send.line, "POST") {
@@ -40,7 +40,7 @@ func TestDuplicatesAreMerged(t *testing.T) {
 			t.Errorf("it does not say %q:\n%s", line, out)
 		}
 	}
-	out, _, err = runCommand(t, 200, list, "contact", "doubles")
+	out, _, err = runCommand(t, 200, list, "contact", "duplicates")
 	if err != nil || !strings.Contains(out, "ADDRESS") || !strings.Contains(out, "ann2") {
 		t.Errorf("%v\n%s", err, out)
 	}

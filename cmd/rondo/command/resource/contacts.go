@@ -38,7 +38,6 @@ func withPointer(f catalog.Field, pointer string) catalog.Field {
 }
 
 var contactActions = []action{
-	hideAction(submitFormAction),
 	{use: "qualify CONTACT", short: "Mark a contact as qualified, regardless of the criteria", args: []string{"contacts"}, route: "POST /v1/contacts/{0}/qualify", show: showStateSummary(catalog.Contact)},
 	{parent: "criteria", use: "show", short: "Show the criteria for qualified contacts", route: "GET /v1/criteria", show: showResource},
 	{parent: "numbering", use: "show", short: "Show the default country for phone numbers", route: "GET /v1/numbering", show: showResource},
@@ -49,7 +48,7 @@ var contactActions = []action{
 		fields: []catalog.Field{argField(1, "/agent"), withPointer(contactConversations, "/conversations")}, show: showStateSummary(catalog.Contact)},
 	{parent: "owner", use: "clear CONTACT", short: "Remove a contact's owner", args: []string{"contacts"}, route: "DELETE /v1/contacts/{0}/owner",
 		fields: []catalog.Field{withPointer(contactConversations, "?conversations")}, show: showStateSummary(catalog.Contact)},
-	{use: "route CONTACT TEAM", formerName: "assign", short: "Choose an owner from a team's rotation, without a conversation",
+	{use: "route CONTACT TEAM", short: "Choose an owner from a team's rotation, without a conversation",
 		args: []string{"contacts", "teams"}, route: "POST /v1/contacts/{0}/assign",
 		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/keep_open", Kind: catalog.Bool, Flag: "keep-open",
 			Help: "keep the lead open until it is worked, so that capacity and escalations apply"},

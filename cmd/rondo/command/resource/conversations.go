@@ -3,7 +3,6 @@ package resource
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -70,7 +69,7 @@ var updateFields = []catalog.Field{requires, requiredSkills, excludedAgents, att
 
 var inboxActions = []action{
 	{use: "delete INBOX", short: "Delete an inbox that has no open conversations", args: []string{"inboxes"}, route: "DELETE /v1/inboxes/{0}", show: showDeleted},
-	{use: "test INBOX", formerName: "preview", short: "Show who would get the next conversation and why (dry run)",
+	{use: "test INBOX", short: "Show who would get the next conversation and why (dry run)",
 		args:  []string{"inboxes"},
 		route: "POST /v1/inboxes/{0}/preview", fields: []catalog.Field{
 			contactFlag, fromAddress, fromName, tagsField, requires, requiredSkills, excludedAgents, attributeField, subjectField, textField,
@@ -82,7 +81,7 @@ var inboxActions = []action{
 }
 
 var conversationActions = []action{
-	{use: "create", formerName: "open", short: "Create a conversation", route: "POST /v1/conversations",
+	{use: "create", short: "Create a conversation", route: "POST /v1/conversations",
 		fields: []catalog.Field{
 			{Pointer: "/inbox", Kind: catalog.Text, Flag: "inbox", Help: "inbox to open the conversation in", CompletesFrom: "inboxes"},
 			{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "conversation id (default: generated)"},
@@ -127,7 +126,6 @@ var conversationActions = []action{
 	{use: "unassign CONVERSATION", short: "Unassign a conversation and put it on hold", args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/assignee", show: showAction},
 	{use: "requeue CONVERSATION", short: "Return a conversation to its team's queue", args: []string{"conversations"},
 		route: "POST /v1/conversations/{0}/requeue", fields: updateFields, show: showAction, supportsWait: true},
-	hideAction(leadWorkedAction),
 	{use: "close CONVERSATION", short: "Close a conversation", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/close", show: showAction},
 	{use: "junk CONVERSATION", short: "Close a conversation as junk, remove the owner it created and refund its turn",
 		args: []string{"conversations"}, route: "PUT /v1/conversations/{0}/junk", show: showMarkedJunk,
@@ -140,17 +138,6 @@ var conversationActions = []action{
 		show: showConversationTags, repeatsDecision: true},
 	{use: "untag CONVERSATION TAG", short: "Remove a tag from a conversation", args: []string{"conversations", ""},
 		route: "DELETE /v1/conversations/{0}/tags/{1}", show: showConversationTags, repeatsDecision: true},
-	{parent: "tag", use: "add CONVERSATION TAG", hidden: true, short: "Add a tag to a conversation",
-		args: []string{"conversations", ""}, route: "PUT /v1/conversations/{0}/tags/{1}",
-		show: showConversationTags, repeatsDecision: true},
-	{parent: "tag", use: "remove CONVERSATION TAG", hidden: true, short: "Remove a tag from a conversation",
-		args: []string{"conversations", ""}, route: "DELETE /v1/conversations/{0}/tags/{1}",
-		show: showConversationTags, repeatsDecision: true},
-	{use: "decisions CONVERSATION", hidden: true, short: "List a conversation's decisions, oldest first",
-		args: []string{"conversations"}, route: "GET /v1/conversations/{0}/decisions?limit=200",
-		show: showItems(slices.DeleteFunc(slices.Clone(catalog.Decision.Columns), isCustomerColumn))},
-	{use: "explain CONVERSATION", hidden: true, short: "Explain a conversation's decisions",
-		args: []string{"conversations"}, route: "GET /v1/conversations/{0}/decisions?explain=text&limit=200", show: showExplanation},
 	messageAction,
 }
 
@@ -191,7 +178,6 @@ func generateMessageID(body cli.Doc) error {
 }
 
 var decisionActions = []action{
-	hideAction(explainDecisionAction),
 	{use: "undo DECISION", short: "Undo a decision: restore the previous assignee and refund the turn", args: []string{"decisions"}, route: "POST /v1/decisions/{0}/undo",
 		fields: []catalog.Field{reasonField}, show: showAction},
 	{use: "refund DECISION", short: "Refund the turn that a decision used", args: []string{"decisions"}, route: "POST /v1/decisions/{0}/refund",

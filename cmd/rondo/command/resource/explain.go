@@ -13,10 +13,7 @@ const explainHelp = `Show a conversation's timeline: the messages that arrived, 
 why earlier rules did not, whose turn it was, who was skipped and why, and all
 later decisions. With the id of a decision, such as 1042.0, explain only that one.`
 
-var explainDecisionAction = action{
-	use: "explain DECISION", short: "Explain a decision", args: []string{"decisions"},
-	route: "GET /v1/decisions/{0}?explain=text", show: showExplanation,
-}
+var explainDecisionAction = action{args: []string{"decisions"}, route: "GET /v1/decisions/{0}?explain=text", show: showExplanation}
 
 var decisionIDPattern = regexp.MustCompile(`^[0-9]+\.[0-9]+$`)
 
@@ -26,7 +23,6 @@ func explainCommand(defaults []string) *cobra.Command {
 	timeline := action{use: "explain CONVERSATION|DECISION", short: "Show a conversation's timeline and why it was assigned",
 		args: []string{"conversations"}, route: "GET /v1/conversations/{0}/story", show: showTimeline}
 	cmd := timeline.command(o)
-	cmd.Aliases = []string{"timeline"}
 	cmd.Long, cmd.Example = explainHelp+"\n\n"+cli.ExitHelp, "  rondo explain c1\n  rondo explain 1042.0"
 	explainConversation := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -21,9 +21,10 @@ var noteAction = action{
 	completeBody: generateMessageID, show: showAddedNote, repeatsDecision: true,
 }
 
-// submitFormAction submits a form as a web page would. Submissions are deduplicated by id.
-var submitFormAction = action{
-	use: "submit-form INBOX FORM", short: "Submit a form to an inbox; the sender becomes a contact", args: []string{"inboxes", ""}, route: "POST /v1/inboxes/{0}/forms",
+// createLeadAction submits a form as a web page would. Submissions are deduplicated by id.
+var createLeadAction = action{
+	use: "create INBOX FORM", short: "Create a lead by submitting a form to an inbox",
+	args: []string{"inboxes", ""}, route: "POST /v1/inboxes/{0}/forms",
 	fields: []catalog.Field{
 		argField(1, "/form"), fromAddress, fromName,
 		{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "submission id (default: generated)"},
@@ -31,7 +32,7 @@ var submitFormAction = action{
 		{Pointer: "/language", Kind: catalog.Text, Flag: "language", Help: "contact's language"},
 		{Pointer: "/region", Kind: catalog.Text, Flag: "region", Help: "contact's region"},
 		tagsField,
-	}, completeBody: generateMessageID, show: showFormSubmission,
+	}, completeBody: generateMessageID, show: showCreatedLead,
 }
 
 // showFormSubmission prints the contact, any decision that was made immediately, and the lead.

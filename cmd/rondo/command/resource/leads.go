@@ -32,11 +32,9 @@ func leadCommand(defaults []string) *cobra.Command {
 		Long: leadHelp + "\n\n" + cli.ExitHelp, Example: leadExamples,
 	}
 	o.AddFlags(cmd)
-	create := submitFormAction
-	create.use, create.short, create.show = "create INBOX FORM", "Create a lead by submitting a form to an inbox", showCreatedLead
 	list := filteredListCommand(o, catalog.Conversation, url.Values{"kind": {"lead"}})
 	list.Short = "List leads"
-	cmd.AddCommand(create.command(o), list, leadWorkedAction.command(o))
+	cmd.AddCommand(createLeadAction.command(o), list, leadWorkedAction.command(o))
 	enableIDSuggestions(cmd, o)
 	return cmd
 }

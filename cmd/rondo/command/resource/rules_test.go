@@ -24,7 +24,7 @@ func TestRuleActionRequests(t *testing.T) {
 		{"rule runs list vip", "GET /v1/rules/vip/runs?limit=50", "", `{"items":[],"next_page_token":null}`},
 		{"rule runs end 42", "DELETE /v1/runs/42", "", `{"id":"42","outcome":"ended"}`},
 		{"conversation note c1 --id n7", "POST /v1/conversations/c1/notes", `{"id":"n7"}`, `{"conversation":{"id":"c1","status":"open"},"decision":null}`},
-		{"contact submit-form site landing --id f1 --from ann@x --field plan=pro --tags a,b", "POST /v1/inboxes/site/forms",
+		{"lead create site landing --id f1 --from ann@x --field plan=pro --tags a,b", "POST /v1/inboxes/site/forms",
 			`{"fields":{"plan":"pro"},"form":"landing","from":{"address":"ann@x"},"id":"f1","tags":["a","b"]}`, `{"contact":{"id":"p1","owner":"ana"},"decision":null,"blocked":false}`},
 		{"contact qualify p1", "POST /v1/contacts/p1/qualify", "", `{"id":"p1"}`},
 		{"contact criteria show", "GET /v1/criteria", "", `{"qualified":null,"revision":0}`},
@@ -63,7 +63,7 @@ func TestRunsAreShown(t *testing.T) {
 			"contact p1 has no owner; decision 9.1; lead lead-7\n"},
 		{`{"contact":{"id":"p1","owner":null},"decision":null,"blocked":true}`, "contact p1 is blocked: the form was ignored\n"},
 	} {
-		if out, _, err := runCommand(t, 200, c.answer, "contact", "submit-form", "site", "landing", "--from", "ann@x"); err != nil || out != c.want {
+		if out, _, err := runCommand(t, 200, c.answer, "lead", "create", "site", "landing", "--from", "ann@x"); err != nil || out != c.want {
 			t.Errorf("%v %q, want %q", err, out, c.want)
 		}
 	}

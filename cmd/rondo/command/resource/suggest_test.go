@@ -72,7 +72,7 @@ func TestIDPrefixLookup(t *testing.T) {
 		}
 	}
 	for line, code := range map[string]int{
-		"conversation show 01a": 0, "conversation explain 01a": 0, "explain 01a": 0, "conversation decisions 01a": 0,
+		"conversation show 01a": 0, "explain 01a": 0,
 		"conversation show 01": cli.ExitNotFound, "conversation close 01a": cli.ExitNotFound,
 	} {
 		_, _, err := runWithHandler(t, serve, strings.Fields(line)...)

@@ -48,7 +48,7 @@ func teamCommands(o *cli.Options) []*cobra.Command { return []*cobra.Command{rot
 func rotationCommand(o *cli.Options) *cobra.Command {
 	var inbox string
 	cmd := &cobra.Command{
-		Use: "rotation TEAM", Aliases: []string{"ring"}, Short: "Show whose turn is next, and who is skipped and why",
+		Use: "rotation TEAM", Short: "Show whose turn is next, and who is skipped and why",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "teams"),
 	}
 	cmd.Flags().StringVar(&inbox, "inbox", "", "show who is next in this inbox")

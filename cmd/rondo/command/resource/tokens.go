@@ -58,11 +58,11 @@ func tokenCommand(defaults []string) *cobra.Command {
 	for _, a := range []action{
 		withGeneratedSecret(action{use: "create TOKEN", short: "Create a token and show its secret once", args: []string{""}, route: "PUT /v1/tokens/{0}", fields: tokenFields}),
 		{use: "set TOKEN", short: "Change a token's permissions, keeping its secret", args: []string{"tokens"}, route: "PATCH /v1/tokens/{0}", fields: tokenFields[1:], completeBody: requireNonEmptyBody, show: showStateSummary(catalog.Token)},
-		withGeneratedSecret(action{use: "rotate TOKEN", formerName: "exchange", short: "Rotate a token's secret, with a grace period",
+		withGeneratedSecret(action{use: "rotate TOKEN", short: "Rotate a token's secret, with a grace period",
 			args: []string{"tokens"}, route: "POST /v1/tokens/{0}/exchange",
 			fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep",
 				Help: "grace period for the old secret; 0 revokes it immediately (default: one day); a leaver's token has none"}}}),
-		{use: "delete TOKEN", formerName: "revoke", short: "Delete a token, which revokes it on every node within a second",
+		{use: "delete TOKEN", short: "Delete a token, which revokes it on every node within a second",
 			args: []string{"tokens"}, route: "DELETE /v1/tokens/{0}", show: showDeleted},
 	} {
 		addAction(cmd, o, a)

@@ -34,9 +34,9 @@ node. The signing secret is shown only once, when the webhook is created.`
 
 // webhookActions are the webhook commands other than create and set.
 var webhookActions = []action{
-	{use: "delete WEBHOOK", formerName: "remove", short: "Delete a webhook and discard its pending deliveries",
+	{use: "delete WEBHOOK", short: "Delete a webhook and discard its pending deliveries",
 		args: []string{"webhooks"}, route: "DELETE /v1/webhooks/{0}", show: showDeleted},
-	{use: "rotate WEBHOOK", formerName: "exchange", short: "Rotate the signing secret, with a grace period",
+	{use: "rotate WEBHOOK", short: "Rotate the signing secret, with a grace period",
 		args: []string{"webhooks"}, route: "POST /v1/webhooks/{0}/exchange",
 		fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep",
 			Help: "time for which the old secret also signs; 0 revokes it immediately (default: one day)"}},

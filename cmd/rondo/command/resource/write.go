@@ -51,7 +51,7 @@ func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Comma
 	if strings.ContainsAny(n.Name[:1], "aeiou") {
 		one = "an " + n.Name
 	}
-	cmd := &cobra.Command{Use: "set ID", Aliases: []string{"put"}, Args: cobra.ExactArgs(1), Short: "Change " + one,
+	cmd := &cobra.Command{Use: "set ID", Args: cobra.ExactArgs(1), Short: "Change " + one,
 		Long: "Update the fields given as flags and leave the others unchanged. The " + n.Name + " must\nexist. " +
 			"With -f, the file replaces the whole " + n.Name + ", and flags override the\nfile. An empty flag (--email=) restores the default."}
 	if create {

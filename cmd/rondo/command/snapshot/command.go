@@ -1,19 +1,15 @@
-// Package snapshot implements `rondo snapshot`, which saves a cluster's state to a file,
-// inspects such a file, and creates a new cluster from it.
+// Package snapshot implements `rondo snapshot`, which saves a cluster's state to a file and inspects such a file.
 //
-// The snapshot format is defined in cluster/archive, and the data directory in cluster/storage.
-// Saving contacts a node; the other two commands work offline.
+// The snapshot format is defined in cluster/archive. Saving contacts a node, and inspecting works offline.
 //
-// Start with this file, then save.go, inspect.go and restore.go.
+// Start with this file, then save.go and inspect.go.
 package snapshot
 
 import (
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
-	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
 const defaultServer = "http://127.0.0.1:4600"
@@ -31,7 +27,7 @@ are verified whenever it is copied or restored.`,
   rondo restore backup.snapshot --config /etc/rondo/n1.toml`,
 		Args: cobra.NoArgs,
 	}
-	cmd.AddCommand(saveCommand(), inspectCommand(), restoreCommand())
+	cmd.AddCommand(saveCommand(), inspectCommand())
 	return cmd
 }
 
@@ -74,39 +70,5 @@ intact.`,
 	}
 	cmd.Flags().BoolVar(&o.verify, "verify", false, "also load the snapshot into memory, as a node would")
 	cmd.Flags().StringVarP(&o.format, "output", "o", "text", "output format: text or json")
-	return cmd
-}
-
-func restoreCommand() *cobra.Command {
-	var file string
-	cmd := &cobra.Command{
-		Use:    "restore FILE",
-		Hidden: true, // rondo restore reads the same files, and is safe for a rehearsal
-		Short:  "Create a new cluster from a snapshot, offline",
-		Long: `Create a NEW cluster from a snapshot, in the empty data directory of a stopped node.
-The cluster continues from the snapshot with its conversations, turns, idempotency
-keys and log index. The node is its only voter.
-
-The cluster takes no backups until "rondo resume". Unlike "rondo restore", this
-command neither pauses outgoing requests nor repeats erasures and revocations made
-since the snapshot, so do not use it for a rehearsal.
-
-The node's id, data directory and cluster address are read as for "rondo server":
-from the file, RONDO_* environment variables and flags.
-
-The new cluster has a new id and rejects nodes of the old cluster, which keep their
-data. Stop the old nodes before clients can reach both clusters, and never start
-them again.`,
-		Args: cobra.ExactArgs(1),
-	}
-	cmd.Flags().StringVar(&file, "config", "", "the node's TOML file")
-	server.AddFlags(cmd.Flags())
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		config, err := server.Load(file, os.Environ(), cmd.Flags())
-		if err != nil {
-			return cli.UsageErrorf("configuration:\n%w", err)
-		}
-		return restore(args[0], config, file, cmd.OutOrStdout())
-	}
 	return cmd
 }

@@ -18,7 +18,7 @@ var verbSynonyms = []string{
 	"assign reassign route transfer move",
 	"close resolve finish done worked",
 	"test try preview check",
-	"rotate renew regenerate",
+	"rotate renew regenerate exchange",
 	"available online",
 	"unavailable offline",
 	"block ban spam",
@@ -38,6 +38,7 @@ var subcommandHints = map[string]string{
 	"lead explain":        "rondo explain LEAD",
 	"cluster create":      "rondo init",
 	"cluster join":        "rondo join",
+	"snapshot restore":    "rondo restore",
 	"backup restore":      "rondo restore",
 }
 
