@@ -18,10 +18,8 @@ func newSampleManual(t *testing.T) *manual {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const formerHeadings = "backups.md#interval backups.md#schedule\nbackups.md#join nodes.md#keys-flags\n"
 	pages := fstest.MapFS{"layout.html": {Data: layout}}
 	for name, text := range map[string]string{
-		"moved.txt":    "# A comment.\ndeploy/OLD.md nodes.md\ndeploy/OLD.md#a-node-comes nodes.md#add-a-node\n" + formerHeadings,
 		"images/a.svg": "<svg/>",
 		"topics.txt":   "[backups]\nschedule: frequency; nightly job\n",
 		"synonyms.txt": "# A comment.\nnode: server\nrestore: get back\n",
@@ -49,7 +47,7 @@ func TestPageHasNavigationAndAnchors(t *testing.T) {
 	body := get(newSampleManual(t), "nodes").Body.String()
 	for _, want := range []string{
 		`<a href="./nodes" aria-current="page">Nodes</a></li><li><a href="./backups">Backups</a>`, `<a href="#keys-flags">Keys, flags</a>`,
-		`id="add-a-node"><span id="a-node-comes">`, `id="add-a-node-1"`, `href="https://example.com/a.md"`, `<td align="right">`,
+		`id="add-a-node"`, `id="add-a-node-1"`, `href="https://example.com/a.md"`, `<td align="right">`,
 	} {
 		if !strings.Contains(body, want) {
 			t.Errorf("the page lacks %s", want)
@@ -60,15 +58,6 @@ func TestPageHasNavigationAndAnchors(t *testing.T) {
 	}
 }
 
-func TestFormerHeadingsLeadToTheirSections(t *testing.T) {
-	body := get(newSampleManual(t), "backups").Body.String()
-	for _, want := range []string{`id="schedule"><span id="interval">`, `id="join"><a href="nodes#keys-flags">`} {
-		if !strings.Contains(body, want) {
-			t.Errorf("the page lacks %s", want)
-		}
-	}
-}
-
 func TestStatusAndRedirects(t *testing.T) {
 	m := newSampleManual(t)
 	for target, want := range map[string]struct {
@@ -76,8 +65,8 @@ func TestStatusAndRedirects(t *testing.T) {
 		location string
 	}{
 		"": {200, ""}, "images/a.svg": {200, ""}, "search": {200, ""}, "search?q=%ff%00": {200, ""},
-		"nodes.md": {302, "./nodes"}, "deploy/OLD.md": {302, "../nodes"}, "search?q=deploy/OLD.md%23a-node-comes": {302, "./nodes#add-a-node"},
-		"gone": {404, ""}, "images": {404, ""}, "images/": {404, ""}, "layout.html": {404, ""}, "images/../moved.txt": {404, ""},
+		"nodes.md": {302, "./nodes"}, "search?q=nodes.md": {302, "./nodes"},
+		"gone": {404, ""}, "images": {404, ""}, "images/": {404, ""}, "layout.html": {404, ""}, "images/../topics.txt": {404, ""},
 		"search?q=" + strings.Repeat("ä", maxQueryRunes):   {200, ""},
 		"search?q=" + strings.Repeat("a", maxQueryRunes+1): {400, ""},
 	} {

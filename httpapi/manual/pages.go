@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"html/template"
 	"io/fs"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
@@ -18,7 +16,7 @@ import (
 	"github.com/yuin/goldmark/text"
 )
 
-//go:embed *.md images manual.css layout.html moved.txt synonyms.txt topics.txt
+//go:embed *.md images manual.css layout.html synonyms.txt topics.txt
 var files embed.FS
 
 // embedded renders the manual on first use, because many nodes never serve it.
@@ -29,7 +27,6 @@ type manual struct {
 	files    fs.FS
 	layout   *template.Template
 	pages    map[string]*page  // by file name without .md
-	moved    map[string]string // see moved.txt
 	groups   []navigationGroup
 	sections []*section
 	synonyms []synonym
@@ -57,16 +54,7 @@ func load(files fs.FS) (*manual, error) {
 	if err != nil {
 		return nil, err
 	}
-	moved, err := fs.ReadFile(files, "moved.txt")
-	if err != nil {
-		return nil, err
-	}
-	m := &manual{files: files, layout: layout, pages: map[string]*page{}, moved: map[string]string{}}
-	for line := range strings.Lines(string(moved)) {
-		if fields := strings.Fields(line); len(fields) == 2 && fields[0] != "#" {
-			m.moved[fields[0]] = servedURL(fields[1])
-		}
-	}
+	m := &manual{files: files, layout: layout, pages: map[string]*page{}}
 	// The Content Security Policy forbids style attributes, which goldmark would use for alignment.
 	markdown := goldmark.New(goldmark.WithExtensions(extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute))))
 	names, _ := fs.Glob(files, "*.md") // the pattern is valid
@@ -87,8 +75,7 @@ func load(files fs.FS) (*manual, error) {
 		if err := markdown.Renderer().Render(&body, source, document); err != nil {
 			return nil, fmt.Errorf("render %s: %w", name, err)
 		}
-		body.WriteString(m.linksToMovedSections(p.Name))
-		p.Body = template.HTML(m.addScrollingAndOldAnchors(p.Name, body.String())) // goldmark omits raw HTML
+		p.Body = template.HTML(addScrolling(body.String())) // goldmark omits raw HTML
 		m.pages[p.Name] = p
 	}
 	if err := m.loadVocabulary(stems); err != nil {
@@ -193,28 +180,7 @@ func plainText(root ast.Node, source []byte) string {
 	return strings.Join(strings.Fields(b.String()), " ")
 }
 
-// linksToMovedSections returns a link for each section that has left the page, under its old anchor.
-// The style sheet shows a link only to a reader who has asked for that anchor.
-func (m *manual) linksToMovedSections(name string) string {
-	var links strings.Builder
-	for _, old := range slices.Sorted(maps.Keys(m.moved)) {
-		anchor, wasHere := strings.CutPrefix(old, name+".md#")
-		if wasHere && !strings.HasPrefix(m.moved[old], name+"#") {
-			fmt.Fprintf(&links, `<p class="moved" id="%s"><a href="%s">This section has moved to another page.</a></p>`, anchor, m.moved[old])
-		}
-	}
-	return links.String()
-}
-
-// addScrollingAndOldAnchors lets wide tables and code scroll, also by keyboard, and adds the anchors that earlier
-// releases link to. A redirect cannot translate those, because browsers do not send the fragment.
-func (m *manual) addScrollingAndOldAnchors(name, body string) string {
-	for old, current := range m.moved {
-		_, oldAnchor, _ := strings.Cut(old, "#")
-		target, anchor, _ := strings.Cut(current, "#")
-		if target == name && oldAnchor != "" && !strings.Contains(body, ` id="`+oldAnchor+`"`) {
-			body = strings.Replace(body, ` id="`+anchor+`">`, ` id="`+anchor+`"><span id="`+oldAnchor+`"></span>`, 1)
-		}
-	}
+// addScrolling lets wide tables and code scroll, also by keyboard.
+func addScrolling(body string) string {
 	return strings.NewReplacer("<table>", `<div class="table" tabindex="0"><table>`, "</table>", "</table></div>", "<pre>", `<pre tabindex="0">`).Replace(body)
 }

@@ -75,12 +75,12 @@ func (m *manual) serve(w http.ResponseWriter, r *http.Request, name, version str
 	_ = m.layout.Execute(w, v) // the client may have disconnected
 }
 
-// resolveURL returns the URL for a page's file name or for a link in moved.txt, or "".
+// resolveURL returns the URL for a page's file name, or "".
 func (m *manual) resolveURL(name string) string {
 	if base, ok := strings.CutSuffix(name, ".md"); ok && m.pages[base] != nil {
 		return base
 	}
-	return m.moved[name]
+	return ""
 }
 
 func (m *manual) isAsset(name string) bool {

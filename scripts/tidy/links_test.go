@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"os/exec"
 	"path"
 	"regexp"
@@ -17,6 +18,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/httpapi/manual"
+	"github.com/rondohq/rondo/scripts/released"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
@@ -42,7 +44,7 @@ func checkLinks(t *sourceTree) []finding {
 			found = append(found, deadLinks(f, targets)...)
 			found = append(found, deadPaths(f, targets)...)
 		}
-		if f.test || strings.Contains(f.path, "/testdata/") || strings.Contains(f.path, "/test/") || f.path == manualDir+"/moved.txt" {
+		if f.test || strings.Contains(f.path, "/testdata/") || strings.Contains(f.path, "/test/") {
 			continue
 		}
 		for i, text := range strings.Split(string(f.source), "\n") {
@@ -106,25 +108,28 @@ func deadPaths(f *sourceFile, targets map[string]bool) (found []finding) {
 	return found
 }
 
-// TestNoDeadLinks follows every link in each copy of the manual, and the links of earlier releases.
+// TestNoDeadLinks follows every link in each copy of the manual, and the links to it in the newest release's
+// messages, alerts and console, which outlast an upgrade.
 func TestNoDeadLinks(t *testing.T) {
 	tier.Require(t, tier.CI)
 	repository, err := readTree("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var released []string
-	for _, line := range sourceLines(repository, manualDir+"/moved.txt") {
-		if old, _, ok := strings.Cut(line, " "); ok && old != "#" {
-			released = append(released, old)
-		}
-	}
 	t.Run("repository", func(t *testing.T) {
 		for _, f := range checkLinks(repository) {
 			t.Error(f)
 		}
 	})
-	t.Run("served", func(t *testing.T) { crawlManual(t, repository, released) })
+	t.Run("release", func(t *testing.T) {
+		targets := linkTargets(repository)
+		for _, m := range manualLink.FindAllStringSubmatch(grepReleasedLinks(t), -1) {
+			if !targets[manualDir+"/"+m[1]+".md"+m[2]] && !targets[manualDir+"/"+m[1]] {
+				t.Errorf("the newest release links to /manual/%s%s: keep that heading", m[1], m[2])
+			}
+		}
+	})
+	t.Run("served", func(t *testing.T) { crawlManual(t, repository) })
 	t.Run("package", func(t *testing.T) {
 		dir := t.TempDir()
 		if out, err := exec.Command("../package", "--docs", dir).CombinedOutput(); err != nil {
@@ -142,17 +147,29 @@ func TestNoDeadLinks(t *testing.T) {
 				}
 			}
 		}
-		for _, old := range append(released, "manual/index.md") {
-			if !targets[old] && !targets["manual/"+old] {
-				t.Errorf("the package lacks %s", old)
-			}
+		if !targets["manual/index.md"] {
+			t.Error("the package lacks manual/index.md")
 		}
 	})
 }
 
-// crawlManual requests everything that can be reached from the served index and from the released
-// links. It also reports pages that the index does not lead to.
-func crawlManual(t *testing.T, repository *sourceTree, released []string) {
+// grepReleasedLinks returns the lines of the newest release's code that link to the manual.
+func grepReleasedLinks(t *testing.T) string {
+	t.Helper()
+	lines, err := exec.Command("git", "-c", "safe.directory=*", "grep", "-h", "/manual", released.Newest().Commit, "--",
+		":/*.go", ":/*.ts", ":/*.tsx", ":/deploy", ":(top,exclude)*_test.*").Output()
+	if err != nil && os.Getenv("RONDO_TEST_STRICT") != "1" {
+		t.Skipf("this test needs a full clone: %v", err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(lines)
+}
+
+// crawlManual requests everything that can be reached from the served index. It also reports pages that
+// the index does not lead to.
+func crawlManual(t *testing.T, repository *sourceTree) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { manual.Serve(w, r, "test") }))
 	defer server.Close()
 	root := server.URL + manual.Path + "/"
@@ -199,9 +216,7 @@ func crawlManual(t *testing.T, repository *sourceTree, released []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, reference := range append(released, "./") {
-		visit(start, reference)
-	}
+	visit(start, "./")
 	for _, f := range repository.files {
 		name, isPage := strings.CutSuffix(path.Base(f.path), ".md")
 		if isPage && f.dir == manualDir && name != "index" && !strings.Contains(bodies[root], `href="./`+name+`"`) {

@@ -39,10 +39,9 @@ metadata:
   labels: {{ include "rondo.labels" (list $ $.Values.prometheusRule.labels) }}
 {{- $rules := . }}
 {{- with $.Values.prometheusRule.manualURL }}
-{{- /* The URL may name the manual or its parent. The rules of releases up to 0.14.0 link to the parent. */}}
+{{- /* The URL may name the manual or its parent. */}}
 {{- $parent := . | trimSuffix "/" | trimSuffix "/manual" }}
 {{- $rules = regexReplaceAllLiteral `[{]{2} with query "rondo_manual_info".*? end [}]{2}` $rules (print $parent "/manual") }}
-{{- $rules = replace "file:///usr/share/doc/rondo" (trimSuffix "/" .) $rules }}
 {{- end }}
 spec: {{- $rules | nindent 2 }}
 {{- end }}

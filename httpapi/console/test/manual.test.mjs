@@ -29,8 +29,8 @@ test("the navigation and the search work without JavaScript", async () => {
   assert.deepEqual(page.pageErrors, []);
 });
 
-test("the link of an earlier release opens its section", async () => {
-  const page = await openPage(browser, `${manual}/deploy/RUNBOOK.md#keys-run-out`);
+test("an alert's link opens its section", async () => {
+  const page = await openPage(browser, `${manual}/runbook.md#idempotency-key-limit-reached`);
   const { y } = await page.getByRole("heading", { name: "Idempotency key limit reached" }).boundingBox();
   assert.ok(y > 60 && y < 120, `the heading is at ${y}, not just below the header`);
 });
