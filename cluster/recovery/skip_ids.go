@@ -30,7 +30,7 @@ func LastIndexOfSingleServer(disk *storage.Disk) (uint64, error) {
 		var entry raft.Log
 		err := disk.Logs().GetLog(index, &entry)
 		if err == nil && entry.Type == raft.LogConfiguration {
-			members, err = decodeMembers(entry.Data)
+			members, err = DecodeMembers(entry.Data)
 		}
 		if err != nil {
 			return 0, fmt.Errorf("read entry %d of the log: %w", index, err)

@@ -161,7 +161,7 @@ func (s *SurvivingNodeData) applyNextEntry(entry *raft.Log) error {
 			return fmt.Errorf("apply entry %d of the log: %w", index, err)
 		}
 	case raft.LogConfiguration:
-		members, err := decodeMembers(entry.Data)
+		members, err := DecodeMembers(entry.Data)
 		if err != nil {
 			return fmt.Errorf("read entry %d of the log: %w", index, err)
 		}
@@ -173,9 +173,9 @@ func (s *SurvivingNodeData) applyNextEntry(entry *raft.Log) error {
 	return nil
 }
 
-// decodeMembers turns Raft's panic into an error. Configurations written by older releases have
-// no checksum.
-func decodeMembers(data []byte) (members raft.Configuration, err error) {
+// DecodeMembers decodes a configuration entry, and turns Raft's panic into an error. Configurations written by older
+// releases have no checksum.
+func DecodeMembers(data []byte) (members raft.Configuration, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("%v: %w", p, storage.ErrCorrupt)

@@ -2,6 +2,6 @@
 //
 // A release is a commit of this repository and is built from git history, so the clone must not
 // be shallow. Build caches each binary under rondo/released in the user's cache directory. Tests may
-// build only the three releases in RunnableReleases. To add a release, follow
+// build only the four releases in RunnableReleases. To add a release, follow
 // scripts/README.md.
 package released

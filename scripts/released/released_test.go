@@ -67,10 +67,10 @@ func TestConcurrentBuildsShareOneBinary(t *testing.T) {
 	}
 }
 
-func TestOnlyThreeReleasesAreBuilt(t *testing.T) {
+func TestOnlyFourReleasesAreBuilt(t *testing.T) {
 	runnable := RunnableReleases()
-	if len(runnable) != 3 || runnable[0] != Releases[0] || runnable[2] != Newest() {
-		t.Fatalf("the runnable releases are %v, want the first, one between and the newest", runnable)
+	if len(runnable) != 4 || runnable[0] != Releases[0] || runnable[3] != Newest() {
+		t.Fatalf("the runnable releases are %v, want the first, one between and the newest two", runnable)
 	}
 	for _, r := range Releases {
 		if slices.Contains(runnable, r) {

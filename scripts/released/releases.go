@@ -46,12 +46,15 @@ const lastWithoutChecksums = "12b1303"
 // Newest returns the latest release.
 func Newest() Release { return Releases[len(Releases)-1] }
 
+// BeforeNewest returns the latest release from which there is no rolling upgrade.
+func BeforeNewest() Release { return Releases[len(Releases)-2] }
+
 // RunnableReleases returns the releases that Build accepts, oldest first: the first release, 12b1303 and the
-// newest. Invariant: there are three however many releases exist, so that the cost of the tests does
+// newest two. Invariant: there are four however many releases exist, so that the cost of the tests does
 // not grow. The others are tested against recorded data and responses.
 func RunnableReleases() []Release {
 	return slices.DeleteFunc(slices.Clone(Releases), func(r Release) bool {
-		return r != Releases[0] && r.Name() != lastWithoutChecksums && r != Newest()
+		return r != Releases[0] && r.Name() != lastWithoutChecksums && r != BeforeNewest() && r != Newest()
 	})
 }
 

@@ -143,6 +143,7 @@ func runNode(ctx context.Context, c Config, version string, log *logQueue, sup S
 	startKeyFetcher(stopping, peers, trusted.Keys, registry)
 	go certificates.public.maintain(stopping, peers, trusted.Keys)
 	startBackgroundJobs(stopping, b, outgoing, reload, sup)
+	go node.StopUnderOlderLeader(stopping)
 	go problems.dns.run(stopping, &reload.initial, node.Group())
 	go reportNotices(stopping, node.Group(), reload, log, problems, b)
 	startup.switchTo(floating.watchDeliveries(watchPublicNames(stopping, peers, handler)))

@@ -92,6 +92,10 @@ func openNode(ctx context.Context, o cluster.NodeOptions, supervisor <-chan stru
 	done := make(chan opened, 1)
 	go func() {
 		setInitialHeapLimit()
+		if err := cluster.CheckRollingUpgrade(ctx, o); err != nil {
+			done <- opened{nil, err}
+			return
+		}
 		followSuccessor(o)
 		node, err := cluster.OpenNode(o)
 		done <- opened{node, err}
