@@ -308,7 +308,7 @@ func lacksSpace(o store.Outcome) bool {
 
 // noSpaceCode returns the error code of an outcome for which lacksSpace holds.
 func noSpaceCode(o store.Outcome) string {
-	if slices.Contains(o.Rejection.Fields, memoryFullCause) || isOlderMemoryRejection(o.Rejection) {
+	if slices.Contains(o.Rejection.Fields, memoryFullCause) {
 		return CodeMemoryFull
 	}
 	return CodeDiskFull

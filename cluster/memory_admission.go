@@ -17,7 +17,7 @@ const CodeMemoryFull = "memory_full"
 var memoryFullCause = store.FieldError{Code: CodeMemoryFull}
 
 func (s memoryStage) describeRejection() string {
-	return fmt.Sprintf("%s, so %s are rejected", memoryFullPrefix, memoryStages[s].rejected)
+	return fmt.Sprintf("the cluster's memory is nearly full, so %s are rejected", memoryStages[s].rejected)
 }
 
 // stageThatRejects returns the first stage at which an item is rejected, or memoryStageCount if there is none.

@@ -110,7 +110,7 @@ func (f *raftRPCFilter) interceptUnsafeRPC(rpc raft.RPC) bool {
 	}
 	switch request := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
-		wire.LimitCommit(request) // a leader of an earlier release has not done it
+		wire.LimitCommit(request) // a node before 0.10.0 that was left out of a full stop can lead, and has not done it
 		if first, err := f.history.FirstIndex(); err == nil {
 			dropCompactedEntries(request, first)
 		}

@@ -16,7 +16,11 @@ import (
 )
 
 // localCommands lists the commands that act on this machine and take no --server, with their subcommands.
-var localCommands = []string{"rondo server", "rondo init", "rondo join", "rondo dev", "rondo tls", "rondo config", "rondo version", "rondo completion", "rondo help", "rondo man", "rondo snapshot inspect", "rondo restore", "rondo recover", "rondo preset list", "rondo preset show"}
+var localCommands = []string{
+	"rondo server", "rondo init", "rondo join", "rondo dev", "rondo tls", "rondo config", "rondo version",
+	"rondo completion", "rondo help", "rondo man", "rondo snapshot inspect", "rondo restore", "rondo recover",
+	"rondo preset list", "rondo preset show",
+}
 
 // TestClientCommandsAcceptServerFlag checks that every client command takes --server and the HTTPS flags,
 // and that its help names the environment variable for each.

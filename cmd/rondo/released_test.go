@@ -13,11 +13,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
 var recordWith = flag.String("record", "", "released binary with which to fill in the missing results of released_results.txt")
+
+var freezeFlags = flag.Bool("freeze", false, "rewrite released_flags.txt from this version's commands, when it is released")
 
 // readFixture returns the lines of a file, of which the first is a comment.
 func readFixture(t *testing.T, path string) []string {
@@ -29,8 +34,34 @@ func readFixture(t *testing.T, path string) []string {
 	return strings.Split(strings.TrimSpace(string(text)), "\n")
 }
 
+// describeCommands returns a line for each command that the help shows, with its aliases and own flags.
+func describeCommands(root *cobra.Command) string {
+	var lines strings.Builder
+	for _, cmd := range listVisibleCommands(root) {
+		names := append([]string{strings.TrimPrefix(cmd.CommandPath(), "rondo ")}, cmd.Aliases...)
+		lines.WriteString(strings.Join(names, "|") + ":")
+		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			entry := strings.TrimSuffix(f.Name+"|"+f.Shorthand, "|")
+			if f.NoOptDefVal == "" {
+				entry += "="
+			}
+			if !f.Hidden {
+				lines.WriteString(" " + entry)
+			}
+		})
+		lines.WriteString("\n")
+	}
+	return lines.String()
+}
+
 func TestReleasedCommandsAndFlagsExist(t *testing.T) {
 	root := rootCommand()
+	if *freezeFlags {
+		const heading = "# What the newest release shows. A flag that ends in = needs a value. A removal needs a step in Versions.\n"
+		if err := os.WriteFile("testdata/released_flags.txt", []byte(heading+describeCommands(root)), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
 	for _, line := range readFixture(t, "testdata/released_flags.txt")[1:] {
 		path, flags, _ := strings.Cut(line, ":")
 		lastWord := strings.LastIndex(path, " ") + 1

@@ -2,9 +2,9 @@ package sentence
 
 // firstRelease holds the original wording of the messages that have been reworded, by number.
 //
-// Invariant: these texts never change. Feature level 1 stores rejections as text, and the first
-// release includes that text in its state hash, so other wording would make nodes diverge after
-// a rollback. TestFirstWordingIsFixed fails if a message is reworded without an entry here.
+// Invariant: these texts never change. Feature level 1 stores rejections as text, so a log of that
+// level would no longer replay to the snapshots that the first release
+// wrote. TestFirstWordingIsFixed fails if a message is reworded without an entry here.
 //
 // Messages about upgrades and feature levels are left out, because the first release has none.
 var firstRelease = map[uint16]string{

@@ -13,7 +13,6 @@ import (
 	"iter"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -108,7 +107,6 @@ type batch struct {
 	pending      []batchLine // writes awaiting results, in order
 	backoffUntil []time.Time // earliest next attempt for each node
 	attempts     int         // attempts since the last result
-	unbatched    bool        // the nodes run a release without batches
 	yield        func(Result, error) bool
 }
 
@@ -147,12 +145,6 @@ func (b *batch) run(ctx context.Context) error {
 		if err != nil || !more {
 			return err
 		}
-		if b.unbatched {
-			if err := b.sendUnbatched(ctx); err != nil {
-				return err
-			}
-			continue
-		}
 		at := b.client.chooseNode(&b.request, b.backoffUntil)
 		err = b.send(ctx, at)
 		var rejection *Problem
@@ -167,10 +159,7 @@ func (b *batch) run(ctx context.Context) error {
 			return tlsErr
 		case errors.Is(err, errIterationStopped):
 			return err
-		case errors.As(err, &rejection) && rejection.Status == http.StatusNotFound && rejection.Code == "no_route":
-			b.unbatched = true
-			continue
-		case rejection != nil && !isTransientStatus(rejection.Status):
+		case errors.As(err, &rejection) && !isTransientStatus(rejection.Status):
 			return err
 		case rejection != nil:
 			recordRetryAfter(b.backoffUntil, at, rejection)
@@ -281,33 +270,4 @@ func (b *batch) yieldResult(result Result) error {
 		return errIterationStopped
 	}
 	return nil
-}
-
-// sendUnbatched sends the first held write as a single request.
-func (b *batch) sendUnbatched(ctx context.Context) error {
-	w := b.pending[0].write
-	if w.UnlessErased != "" || w.Outcome != nil {
-		return fmt.Errorf("write %d: unless_erased and outcome need a node that accepts batches", b.pending[0].number)
-	}
-	options := []CallOption{Key(w.Key)}
-	if w.IfMatch != "" {
-		revision, err := strconv.ParseUint(strings.Trim(w.IfMatch, `"`), 10, 64)
-		if err != nil {
-			return fmt.Errorf("write %d: if_match %q is not a revision", b.pending[0].number, w.IfMatch)
-		}
-		options = append(options, IfMatch(revision))
-	}
-	var body []byte
-	meta, err := b.client.Do(ctx, w.Method, w.Path, w.Body, &body, options...)
-	var rejection *Problem
-	if errors.As(err, &rejection) {
-		body = rejection.Body
-	} else if err != nil {
-		return err
-	}
-	result := Result{Status: meta.Status, Key: w.Key, Index: meta.Index, Outcome: meta.Outcome, Replayed: meta.Replayed, Body: body}
-	if err == nil && meta.Revision != 0 {
-		result.ETag = fmt.Sprintf(`"%d"`, meta.Revision)
-	}
-	return b.yieldResult(result)
 }

@@ -10,9 +10,8 @@ import (
 	"time"
 )
 
-// ErrNoDryRun means that no node accepted a dry run, because the nodes run an older version or a
-// proxy buffers the request or the response.
-var ErrNoDryRun = errors.New("dry runs need an up-to-date node, and no proxy that buffers request bodies")
+// ErrNoDryRun means that no node accepted a dry run, because a proxy buffers the request or the response.
+var ErrNoDryRun = errors.New("dry runs do not work through a proxy that buffers request bodies")
 
 // DryRun returns a client like c whose requests go to a private copy of the cluster's state until
 // end is called. They get the responses that the cluster would give, and see each other's effects,
@@ -121,8 +120,7 @@ func (c *Client) openDuplex(ctx context.Context, server string, opening *request
 	}
 	defer response.Body.Close()
 	switch response.StatusCode {
-	case http.StatusBadRequest, http.StatusNotFound, // an older node
-		http.StatusLengthRequired, http.StatusRequestTimeout: // a proxy that needs the whole body
+	case http.StatusBadRequest, http.StatusLengthRequired, http.StatusRequestTimeout: // a proxy that needs the whole body
 		return nil, ErrNoDryRun
 	}
 	text, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a truncated error body is still usable

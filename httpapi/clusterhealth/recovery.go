@@ -6,13 +6,12 @@ import (
 )
 
 func isInOtherCluster(n Node) bool {
-	return ResolveReasonCode(n.ReasonCode, n.Reason) == ReasonOtherCluster
+	return n.ReasonCode == ReasonOtherCluster
 }
 
 // IsHeldByRecovery reports whether a recovery keeps the node from serving.
 func (n Node) IsHeldByRecovery() bool {
-	code := ResolveReasonCode(n.ReasonCode, n.Reason)
-	return code == ReasonRecoveryInProgress || code == ReasonRecoveryNeedsOperator
+	return n.ReasonCode == ReasonRecoveryInProgress || n.ReasonCode == ReasonRecoveryNeedsOperator
 }
 
 // describeOtherCluster defers to the other node, because only that one knows whether its recovery is final.

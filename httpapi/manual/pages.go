@@ -26,7 +26,7 @@ var embedded = sync.OnceValues(func() (*manual, error) { return load(files) })
 type manual struct {
 	files    fs.FS
 	layout   *template.Template
-	pages    map[string]*page  // by file name without .md
+	pages    map[string]*page // by file name without .md
 	groups   []navigationGroup
 	sections []*section
 	synonyms []synonym

@@ -204,7 +204,9 @@ func (c *chaosRun) configureCluster(ctx context.Context) error {
 	if err := c.operator().awaitMembers(ctx); err != nil {
 		return err
 	}
-	resume := func() error { return c.api.send(ctx, http.MethodPost, c.testbed.URL(0)+"/v1/cluster/resume", []byte("{}")) }
+	resume := func() error {
+		return c.api.send(ctx, http.MethodPost, c.testbed.URL(0)+"/v1/cluster/resume", []byte("{}"))
+	}
 	if err := retry(ctx, resume); err != nil { // a cluster that began at a snapshot is paused
 		return err
 	}

@@ -30,19 +30,18 @@ listen = "10.0.0.1:4602"
 join = ["10.0.0.2:4602", "10.0.0.3:4602"]
 `
 
-// upgradeCluster sets up three machines manually with the first release, upgrades them, and
+// upgradeCluster sets up three machines manually with the newest release, upgrades them, and
 // starts access control. A client writes throughout.
 func upgradeCluster(t *testing.T, network *machine.Network, deb string) {
 	r := &rehearsal{t: t, began: time.Now(), cluster: network.Machines[:3], deb: deb}
-	r.bootstrapOldRelease(released.Releases[0])
+	r.bootstrapOldRelease(released.Newest())
 	r.load = newBackgroundLoad(network, "")
 	r.load.start(t, r.cluster...)
 	r.upgrade()
 	r.enableAccessControl()
 }
 
-// bootstrapOldRelease bootstraps the cluster on an old release. That release had no package, so its
-// binary is put into the current one.
+// bootstrapOldRelease bootstraps the cluster on a release, whose binary is put into the current package.
 func (r *rehearsal) bootstrapOldRelease(from released.Release) {
 	program, err := released.Build(".", from)
 	if err != nil {
@@ -63,7 +62,7 @@ func (r *rehearsal) bootstrapOldRelease(from released.Release) {
 }
 
 // configOf adapts the first machine's configuration to m. The node listens on all addresses, because
-// the first release's CLI looks for it on loopback.
+// the CLI looks for it on loopback.
 func (r *rehearsal) configOf(m *machine.Machine, config string) string {
 	first := r.cluster[0]
 	own := strings.NewReplacer(`"`+first.Name+`"`, `"`+m.Name+`"`, first.Address, m.Address, m.Address, first.Address)

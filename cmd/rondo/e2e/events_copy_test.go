@@ -107,7 +107,8 @@ func wantSignedExport(t *testing.T, server, files string) {
 	mustRunRondo(t, "events", "copy", "--to", filepath.Join(dir, "once"), "--once", "--server", server)
 	for _, export := range []string{filepath.Join(dir, "once"), files} {
 		eventually(t, export+" matches the checkpoint", func() error {
-			if out, _ := exec.Command(rondoBinary, "verify", export, "--public-key", key, "--checkpoint", checkpoint).CombinedOutput(); !bytes.Contains(out, []byte("Signature: valid")) {
+			out, _ := exec.Command(rondoBinary, "verify", export, "--public-key", key, "--checkpoint", checkpoint).CombinedOutput()
+			if !bytes.Contains(out, []byte("Signature: valid")) {
 				return errors.New(string(out))
 			}
 			return nil

@@ -27,9 +27,6 @@ import (
 type releaseRecording struct {
 	Data     recordedResponses `json:"data"`     // after it opened the recorded data directory
 	Snapshot recordedResponses `json:"snapshot"` // after it restored the recorded snapshot
-
-	// Rejected is the end of a killed node's log, which a release without a write-ahead log rejected.
-	Rejected logTail `json:"rejected,omitzero"`
 }
 
 // recordedResponses are those of one node, once its overdue timers have fired and its periodic tasks have run.

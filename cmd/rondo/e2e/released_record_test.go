@@ -55,9 +55,6 @@ const backgroundWork = 12 * time.Second
 // its snapshot.
 func recordResponses(t *testing.T, r released.Release, binary string) {
 	var saved releaseRecording
-	if r.FeatureLevel < walFeatureLevel {
-		saved.Rejected = rollBackAfterKill(t, binary)
-	}
 	state, opened, restored := releasedState(t, r), newSingleNodeServer(t, "n1"), newSingleNodeServer(t, "m1")
 	opened.useBinary(binary)
 	restored.useBinary(binary)

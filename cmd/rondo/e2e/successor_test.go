@@ -67,7 +67,8 @@ func TestFailoverWithLostWrites(t *testing.T) {
 {"method":"PUT","path":"/v1/contacts/bob","body":{"name":"Bob"}}
 {"method":"POST","path":"/v1/conversations","body":{"id":"c2","inbox":"sms","contact":"bob"}}
 `)
-	primary.runPageCommands("rondo batch more.ndjson", "rondo token delete leaked", "rondo backup create", "rondo events copy --to export --once")
+	primary.runPageCommands("rondo batch more.ndjson", "rondo token delete leaked", "rondo backup create",
+		"rondo events copy --to export --once")
 	eventually(t, "the revocation is listed", func() error {
 		if list := readBackupRemovalLists(t, c.backups); !regexp.MustCompile(`"leaked",[^}]*revision`).MatchString(list) {
 			return errorText(list)

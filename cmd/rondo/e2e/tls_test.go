@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/scripts/released"
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
@@ -226,31 +227,27 @@ func TestMigrationToTLS(t *testing.T) {
 	stopAll(t, s.servers)
 }
 
-// TestTLSNodesWorkWithOldRelease checks that nodes with certificates use plaintext with a node of a release
-// that has no TLS, whichever node leads.
+// TestTLSNodesWorkWithOldRelease checks that nodes with certificates use plaintext with a node of the newest
+// release that has none, whichever node leads.
 func TestTLSNodesWorkWithOldRelease(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	for _, r := range mixedClusterReleases() {
-		t.Run(r.Name(), func(t *testing.T) {
-			t.Parallel()
-			acquireClusterSlot(t)
-			s := newTLSMigration(t)
-			s.servers[0].useBinary(releasedBinary(t, r))
-			add := parseExtraSettings(s.page.toml[0])
-			for k := range s.servers[1:] {
-				s.configure(t, k+1, extraSettings{cluster: add.cluster, gossip: add.gossip})
-			}
-			startAll(t, s.servers, 0, 1, 2)
-			s.writer = startLoadWriter(t, clientsOf(s.servers), "w.", writerPause)
-			for k := range s.servers {
-				transferLeadership(t, s.servers, k)
-				s.writer.awaitMoreAcks(t, 10)
-			}
-			s.writer.wantAcksDurable(t, clientsOf(s.servers), s.writer.finish(t), false)
-			stopAll(t, s.servers)
-		})
+	r := released.Newest()
+	acquireClusterSlot(t)
+	s := newTLSMigration(t)
+	s.servers[0].useBinary(releasedBinary(t, r))
+	add := parseExtraSettings(s.page.toml[0])
+	for k := range s.servers[1:] {
+		s.configure(t, k+1, extraSettings{cluster: add.cluster, gossip: add.gossip})
 	}
+	startAll(t, s.servers, 0, 1, 2)
+	s.writer = startLoadWriter(t, clientsOf(s.servers), "w.", writerPause)
+	for k := range s.servers {
+		transferLeadership(t, s.servers, k)
+		s.writer.awaitMoreAcks(t, 10)
+	}
+	s.writer.wantAcksDurable(t, clientsOf(s.servers), s.writer.finish(t), false)
+	stopAll(t, s.servers)
 }
 
 // rotateCA switches to a new CA without restarting any node: trust both CAs, sign with the new one, then

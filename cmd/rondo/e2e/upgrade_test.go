@@ -20,52 +20,29 @@ import (
 
 var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often TestUpgrade sends each kind of edit through each node, at each step of the upgrade")
 
-var allReleases = flag.Bool("all-releases", false, "run mixed clusters with every release in released.RunnableReleases, not only the oldest and the newest")
-
-// mixedClusterReleases returns the releases to run in a cluster with today's binary, which takes minutes
-// for each. The data that releases have written is tested for all of them.
-func mixedClusterReleases() []released.Release {
-	list := released.RunnableReleases()
-	if *allReleases {
-		return list
-	}
-	if tier.Current() < tier.All {
-		return []released.Release{released.Newest()}
-	}
-	return []released.Release{list[0], list[len(list)-1]}
-}
-
-// TestUpgrade replaces a cluster's nodes one by one under load: from a release to today's binary and, for
-// the oldest and the newest release, back and forward again. Each node leads for a while in each version,
+// TestUpgrade replaces a cluster's nodes one by one under load: from the newest release to today's binary,
+// back and forward again. Each node leads for a while in each version,
 // and one is down for part of the time. One is also rolled back after kill -9. No node may stop by itself,
 // no request may fail, and every acknowledged write must exist at the end.
 func TestUpgrade(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	releases := mixedClusterReleases()
-	for i, r := range releases {
-		t.Run(r.Name(), func(t *testing.T) {
-			t.Parallel()
-			acquireClusterSlot(t)
-			u := beginUpgrade(t, r)
-			if i == 0 || i == len(releases)-1 {
-				u.upgradeAndRollBack(t)
-			}
-			for k := range u.servers {
-				u.swapBinary(t, k, true)
-			}
-			u.closeDowngradeWindow(t)
-			u.exerciseNewFeatures(t, http.StatusOK)
-			if u.raisesFeatureLevel() {
-				u.wantOldBinaryRejected(t, 2)
-			} else {
-				u.swapBinary(t, 2, false) // both versions have the same feature level
-				u.swapBinary(t, 2, true)
-			}
-			u.sendAllEdits(t)
-			u.finish(t)
-		})
+	acquireClusterSlot(t)
+	u := beginUpgrade(t, released.Newest())
+	u.upgradeAndRollBack(t)
+	for k := range u.servers {
+		u.swapBinary(t, k, true)
 	}
+	u.closeDowngradeWindow(t)
+	u.exerciseNewFeatures(t, http.StatusOK)
+	if u.raisesFeatureLevel() {
+		u.wantOldBinaryRejected(t, 2)
+	} else {
+		u.swapBinary(t, 2, false) // both versions have the same feature level
+		u.swapBinary(t, 2, true)
+	}
+	u.sendAllEdits(t)
+	u.finish(t)
 }
 
 // upgradeAndRollBack upgrades every node, and rolls each back to the release.
@@ -82,18 +59,12 @@ func (u *upgradeHarness) upgradeAndRollBack(t *testing.T) {
 	u.swapBinary(t, 2, true)
 	u.wantSnapshotReadableByRelease(t)
 	u.exerciseNewFeatures(t, http.StatusConflict)
-	if u.from.FeatureLevel >= walFeatureLevel {
-		u.killAndRollBack(t, 2)
-		u.swapBinary(t, 2, true)
-	}
+	u.killAndRollBack(t, 2)
+	u.swapBinary(t, 2, true)
 	for k := range u.servers {
 		u.swapBinary(t, k, false)
 	}
 }
-
-// walFeatureLevel is the feature level of the first release with a write-ahead log. Older ones
-// reject the directory of a killed node; see TestRollbackWithWriteAheadLog.
-const walFeatureLevel = 5
 
 // killAndRollBack kills the leader under load, and starts the release on the write-ahead log that
 // today's binary has left. That node then leads, so its log is the one that counts.
@@ -344,10 +315,7 @@ func (u *upgradeHarness) wantOldBinaryRejected(t *testing.T, k int) {
 	s := u.servers[k]
 	u.stopNode(t, k)
 	s.process = startProcess(t, s.id, nil, u.oldBinary, append([]string{"server", "--config", s.configPath()}, u.serverFlags()...)...)
-	want, message := refusedEntry, "upgrade it"
-	if u.from.FeatureLevel >= 6 { // these releases word the message differently
-		message = "upgrade the binary"
-	}
+	want, message := refusedEntry, "upgrade the binary"
 	s.process.wait(t, stopTimeout)
 	if strings.Contains(s.allLogs(), "wrote the snapshot: upgrade") {
 		want, message = refusedSnapshot, "upgrade this binary"

@@ -31,7 +31,7 @@ const (
 	yieldPeriod   = 2 * time.Second
 )
 
-// A floatingState is what a node tells its peers about the floating address. Releases before 0.20.0 send only the first three fields.
+// A floatingState is what a node tells its peers about the floating address.
 type floatingState struct {
 	Node    store.NodeID `json:"node"`
 	Address string       `json:"address"`

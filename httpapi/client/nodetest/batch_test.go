@@ -110,24 +110,6 @@ func TestBatchSurvivesTruncatedResponsesAndBusyNodes(t *testing.T) {
 	}
 }
 
-// TestBatchFallsBackToSingleRequests checks that writes are sent one by one to a node without batch support.
-func TestBatchFallsBackToSingleRequests(t *testing.T) {
-	old := newFaultyProxy(t, func(w http.ResponseWriter, r *http.Request, node http.Handler) {
-		if r.URL.Path == "/v1/batch" {
-			w.WriteHeader(http.StatusNotFound)
-			fmt.Fprint(w, `{"code":"no_route","detail":"there is no /v1/batch here"}`)
-			return
-		}
-		node.ServeHTTP(w, r)
-	})
-	c, err := client.New(client.Options{Servers: []string{old}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	runBatch(t, c, "old", 30)
-}
-
 // TestBatchEndsOnErrorOrBreak checks that an error ends the batch with its cause, and that break stops the results.
 func TestBatchEndsOnErrorOrBreak(t *testing.T) {
 	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})

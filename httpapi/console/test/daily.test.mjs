@@ -1,4 +1,4 @@
-// Details of daily work: counts and their lists, the timeline, slow or older nodes, and the wallboard's layout.
+// Details of daily work: counts and their lists, the timeline, slow nodes, and the wallboard's layout.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode, waitUntilSettled } from "./cluster.mjs";
@@ -67,15 +67,9 @@ test("the list does not wait for the agents, and suggests the team's available m
   assert.deepEqual(page.pageErrors, []);
 });
 
-test("an older node's preferences are shown, and a screen that throws is replaced by one error", async () => {
+test("a screen that throws is replaced by one error", async () => {
   const page = await openPage(browser, "about:blank");
-  const { connected: _, ...older } = await callApi(node, "GET", "/agents/abe/preferences");
-  await page.route("**/v1/agents/abe/preferences*", (route) => route.fulfill({ json: older }));
   await page.route("**/v1/agents/bea/preferences*", (route) => route.fulfill({ json: {} }));
-  await page.goto(`${node.url}/#/people/abe/notifications`);
-  await page.locator(".preferences tbody tr").first().waitFor();
-  assert.deepEqual(page.pageErrors, []);
-
   await page.goto(`${node.url}/#/people/bea/notifications`);
   await page.getByRole("button", { name: "Try again" }).waitFor();
   assert.equal(await page.locator("h1").count(), 1);

@@ -259,11 +259,11 @@ test("validation errors take limits and values from their fields, whatever the w
 });
 
 test("validation errors are worded from their code, and named by their field", () => {
-  const describe = (code, detail) => errors.describeFieldError({ code, detail, pointer: "/x" });
+  const describe = (code, detail, facts) => errors.describeFieldError({ code, detail, pointer: "/x", ...facts });
   const range = "0 is out of range; it must be from 1 to 100000, or null for no limit";
-  assert.equal(describe("out_of_range", range), "Enter a number from 1 to 100,000.");
-  assert.equal(describe("too_long", "70 characters, but at most 64 are allowed"), "Enter at most 64 characters.");
-  assert.equal(describe("unknown_team", 'there is no team "x"; create it first'), "The team “x” does not exist.");
+  assert.equal(describe("out_of_range", range, { min: 1, max: 100000 }), "Enter a number from 1 to 100,000.");
+  assert.equal(describe("too_long", "70 characters, but at most 64 are allowed", { max: 64 }), "Enter at most 64 characters.");
+  assert.equal(describe("unknown_team", 'there is no team "x"; create it first', { value: "x" }), "The team “x” does not exist.");
   assert.equal(describe("from_a_newer_release", "use another value"), "Use another value.");
   const summary = errors.summarizeFieldErrors(
     { "/capacity/open": "A.", "/members/0": "B.", "": "C." },

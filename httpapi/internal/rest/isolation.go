@@ -4,6 +4,7 @@ import (
 	"errors"
 	"iter"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -126,6 +127,18 @@ func maskRejection(r *render.Redaction, rejection store.Rejection) *store.Reject
 		rejection.Fields[i].Detail = maskQuotedIDs(r, field.Detail)
 	}
 	return &rejection
+}
+
+var quotedWord = regexp.MustCompile(`"[^" ]+"`)
+
+// maskQuotedIDs masks the hidden ids in a rejection that has only its text, such as one that feature level 1 has stored.
+func maskQuotedIDs(r *render.Redaction, message string) string {
+	return quotedWord.ReplaceAllStringFunc(message, func(quoted string) string {
+		if r.HidesUntypedID(strings.Trim(quoted, `"`)) {
+			return mention.Hidden
+		}
+		return quoted
+	})
 }
 
 func maskArguments(r *render.Redaction, messages []sentence.Stored) (masked []sentence.Stored) {

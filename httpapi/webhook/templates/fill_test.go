@@ -83,7 +83,8 @@ func TestFallbacks(t *testing.T) {
 func TestReadyTemplatesAreValid(t *testing.T) {
 	for _, name := range ReadyNames() {
 		put := fsm.PutWebhook{ID: "w", Name: "W", URL: "https://chat.test/"}
-		decoder := json.NewDecoder(strings.NewReader(string(store.Must(json.Marshal(store.Must(LoadReadyWithLinks(name, "http://localhost:4600")))))))
+		fields := store.Must(LoadReadyWithLinks(name, "http://localhost:4600"))
+		decoder := json.NewDecoder(strings.NewReader(string(store.Must(json.Marshal(fields)))))
 		decoder.DisallowUnknownFields()
 		if err := decoder.Decode(&put); err != nil || put.Validate() != nil || Check(put) != nil {
 			t.Errorf("%s: %v, %v, %v", name, err, put.Validate(), Check(put))

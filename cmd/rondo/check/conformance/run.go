@@ -196,7 +196,7 @@ func cleanUpCase(ctx context.Context, w *caseState) (left []string) {
 	}
 	for _, path := range w.createdPaths("contacts") {
 		if _, owned := w.bodies[path]["owner"]; owned {
-			note(http.MethodDelete, path+"/owner", nil, http.StatusNotFound, http.StatusMethodNotAllowed)
+			note(http.MethodDelete, path+"/owner", nil, http.StatusNotFound)
 		}
 	}
 	var paths []string
@@ -214,8 +214,7 @@ func deleteResources(ctx context.Context, w *caseState, paths []string) (left []
 		var leftovers []string
 		left = nil
 		for _, path := range paths {
-			// 405: an older release that cannot delete this resource.
-			err := w.doIgnoringStatuses(ctx, http.MethodDelete, path, nil, http.StatusNotFound, http.StatusMethodNotAllowed)
+			err := w.doIgnoringStatuses(ctx, http.MethodDelete, path, nil, http.StatusNotFound)
 			if err != nil {
 				leftovers = append(leftovers, path)
 				left = append(left, err.Error())

@@ -9,7 +9,7 @@ import (
 )
 
 // A backupStatus is a node's backup status. It is absent if the node neither takes nor needs
-// backups, or runs an older release.
+// backups.
 type backupStatus struct {
 	EverySeconds     int64     `json:"every_seconds"` // 0: backups are disabled
 	LastAt           time.Time `json:"last_at"`

@@ -48,7 +48,9 @@ func Command() *cobra.Command {
 	o := newOptions()
 	cmd := &cobra.Command{Use: "cluster", Short: "Show cluster status, add or remove nodes, transfer leadership", Long: commandHelp}
 	o.addRequestFlags(cmd.PersistentFlags())
-	cmd.AddCommand(o.statusCommand(), o.readyCommand(), o.addNodeCommand(), o.removeNodeCommand(), o.transferLeadershipCommand(), o.preferRegionsCommand(), o.hostsCommand(), o.retentionCommand(), o.limitsCommand(), o.purgeCommand(), o.leaveCommand(), o.finishUpgradeCommand(), o.acceptTimeCommand())
+	cmd.AddCommand(o.statusCommand(), o.readyCommand(), o.addNodeCommand(), o.removeNodeCommand(), o.transferLeadershipCommand())
+	cmd.AddCommand(o.preferRegionsCommand(), o.hostsCommand(), o.retentionCommand(), o.limitsCommand(), o.purgeCommand())
+	cmd.AddCommand(o.leaveCommand(), o.finishUpgradeCommand(), o.acceptTimeCommand())
 	cmd.AddCommand(o.urlCommand())
 	cmd.AddCommand(o.switchoverCommand(), o.stopNowCommand())
 	return cmd

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 
@@ -22,13 +21,10 @@ func (o *options) confirmDeletion(cmd *cobra.Command, preview string, yes bool) 
 	return cli.ErrDeclined
 }
 
-// fetchPreview describes the response of path. The command continues without a preview if an older release lacks the route.
+// fetchPreview describes the response of path.
 func fetchPreview[V any](ctx context.Context, c *client.Client, path string, describe func(V) string) (string, error) {
 	var preview V
 	_, err := c.Do(ctx, http.MethodGet, path, nil, &preview)
-	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Status == http.StatusNotFound {
-		return "This node's version cannot show what would be deleted.", nil
-	}
 	return describe(preview), err
 }
 

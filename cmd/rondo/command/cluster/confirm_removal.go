@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,7 +85,7 @@ func removalText(nodes []nodeStatus, id, address string) string {
 			next = n.ID
 		}
 	}
-	if cmp.Or(nodes[gone].IfRemoved, clusterhealth.EffectOfNodeRemoval(toHealthNodes(nodes), nodes[gone].ID)) != clusterhealth.EffectNoSpare {
+	if nodes[gone].IfRemoved != clusterhealth.EffectNoSpare {
 		return "" // a failure is still tolerated, or the cluster rejects the removal
 	}
 	message := fmt.Sprintf("Without %s the cluster cannot tolerate another failure: %d of %d voters remain healthy, and the quorum needs all of them.", nodes[gone].ID, healthy, voters)

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -31,20 +30,7 @@ type clusterHealth struct {
 // fetch fetches the cluster's health. It leaves h empty if the node's release lacks the endpoint.
 func (h *clusterHealth) fetch(ctx context.Context, c *client.Client) error {
 	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/health", nil, h)
-	var problem *client.Problem
-	if errors.As(err, &problem) && problem.Status == http.StatusNotFound {
-		return nil
-	}
 	return err
-}
-
-// computeIfMissing computes the health locally if the node did not report it.
-func (h *clusterHealth) computeIfMissing(nodes []nodeStatus) {
-	if h.State == "" {
-		known := toHealthNodes(nodes)
-		o := clusterhealth.AssessClusterHealth(known)
-		h.State, h.Says, h.MayFail = o.State, o.Summary(known), uint(o.FailureTolerance)
-	}
 }
 
 func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
@@ -62,8 +48,7 @@ func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
 }
 
 // checkHealthy returns an ErrUnhealthy that lists the problems, or nil if the cluster is healthy and
-// tolerates mayFail failures. It also judges the nodes itself, because an older release calls a
-// cluster with full disks healthy.
+// tolerates mayFail failures.
 func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
 	problems := mismatchedSettings(nodes)
 	known := toHealthNodes(nodes)

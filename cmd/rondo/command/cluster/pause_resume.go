@@ -22,7 +22,7 @@ type outgoingRequestsStatus struct {
 	Since      string
 	Backup     string `json:"restored_from"`
 	Waiting    int
-	Exact      *bool `json:"waiting_exact"` // nil: an older release, whose count is always exact
+	Exact      bool `json:"waiting_exact"`
 	Events     int
 	FromBackup int `json:"from_backup"`
 }
@@ -33,7 +33,7 @@ func (o outgoingRequestsStatus) pauseWarning() string {
 		return ""
 	}
 	queued := formatRequestCount(o.Waiting, "is queued", "are queued")
-	if o.Exact != nil && !*o.Exact {
+	if !o.Exact {
 		queued = "at least " + queued
 	}
 	if o.Events > 0 {

@@ -36,7 +36,6 @@ delete, and asks on a terminal unless you pass --yes.`
   rondo cluster retention --closed 365d --history 365d
   rondo cluster retention --inactive-conversations 90d --inactive-contacts 730d --dry-run
   rondo cluster retention --closed forever`
-
 )
 
 // A periodFlag is a retention period on the command line.

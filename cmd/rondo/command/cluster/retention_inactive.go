@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm"
 )
@@ -70,7 +69,6 @@ type inactivePreview struct {
 	KeptForHistory       int  `json:"kept_for_history"`
 	Partial              bool `json:"partial"`
 }
-
 
 func (p inactivePreview) describeDeletion() string {
 	message := fmt.Sprintf("Would close %s, including %s.\nWould delete %s, including %d with an owner.\n",

@@ -14,7 +14,7 @@ import (
 type secretsKeyStatuses []struct{ Node, State string }
 
 // fetch fetches which nodes have the encryption key for connector secrets. API errors are ignored,
-// so that an older release without the endpoint still shows the rest of the status.
+// so that the rest of the status is still shown.
 func (k *secretsKeyStatuses) fetch(ctx context.Context, c *client.Client) error {
 	var list struct{ Items secretsKeyStatuses }
 	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/secrets-key", nil, &list)

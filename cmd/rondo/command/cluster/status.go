@@ -47,7 +47,7 @@ type nodeStatus struct {
 	ClockSkewMs   int64  `json:"clock_skew_ms"`
 	nodePlacement
 	DiskFull       bool   `json:"disk_full"`
-	IfRemoved      string `json:"if_removed"` // "" if an older release responded
+	IfRemoved      string `json:"if_removed"`
 	TimeZoneData   string `json:"time_zone_data"`
 	Memory         *memoryStatus
 	Backups        *backupStatus
@@ -147,12 +147,11 @@ func fetchStatusReport(ctx context.Context, o *options, check bool) (*statusRepo
 		return nil, fmt.Errorf("read the list of nodes: %w", err)
 	}
 	report.nodes = list.Items
-	report.health.computeIfMissing(list.Items)
 	return &report, nil
 }
 
 // fetchNodes fetches the nodes. It prefers the list embedded in the health response, so that the two
-// are consistent. Older releases serve only the plain list.
+// are consistent.
 func (report *statusReport) fetchNodes(ctx context.Context, c *client.Client, withHealth bool) error {
 	if withHealth {
 		if err := report.health.fetch(ctx, c); err != nil {
@@ -244,7 +243,7 @@ func hostWarning(nodes []nodeStatus) string {
 		`. A web page can read and change data through DNS rebinding. Set http.allowed_hosts to the names that your clients use (the nodes log them), or to ["localhost"] if there are none, and restart the nodes.`
 }
 
-// An upgradeStatus is the upgrade status in GET /v1/cluster. The first release omits it.
+// An upgradeStatus is the upgrade status in GET /v1/cluster.
 type upgradeStatus struct {
 	Finished          bool
 	WaitsFor          string `json:"waits_for"`

@@ -6,7 +6,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A memoryStatus is a node's memory use. Older releases omit it.
+// A memoryStatus is a node's memory use.
 type memoryStatus struct {
 	Used     uint64 `json:"used_bytes"`
 	Limit    uint64 `json:"limit_bytes"`

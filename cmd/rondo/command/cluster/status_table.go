@@ -17,7 +17,7 @@ import (
 // distantRoundTrip is the round-trip time from which the table shows it even without regions.
 const distantRoundTrip = 10 * time.Millisecond
 
-// nodePlacement is a node's location and replication lag. Older releases report only Region and Zone.
+// nodePlacement is a node's location and replication lag.
 type nodePlacement struct {
 	Region, Zone string
 	RoundTripUs  int64  `json:"round_trip_us"`

@@ -124,7 +124,7 @@ func (o *options) awaitNodes(cmd *cobra.Command, wait time.Duration, check func(
 // checkNoRecoveryStepIsDue fails if a node serves no requests until an operator runs the command in its reason.
 func checkNoRecoveryStepIsDue(nodes []nodeStatus) error {
 	for _, n := range nodes {
-		if clusterhealth.ResolveReasonCode(n.ReasonCode, n.Reason) == clusterhealth.ReasonRecoveryNeedsOperator {
+		if n.ReasonCode == clusterhealth.ReasonRecoveryNeedsOperator {
 			return fmt.Errorf("%s: %s", n.ID, n.Reason)
 		}
 	}
@@ -216,7 +216,7 @@ func checkNoVoteIsDue(nodes []nodeStatus, site string) error {
 	voters := countNodes(nodes, func(n nodeStatus) bool { return n.Role == "voter" })
 	nextOdd := voters + 1 + voters%2
 	isBetweenPromotions := voters%2 == 0
-	isDue := slices.ContainsFunc(nodes, func(n nodeStatus) bool { return n.PromotionDue || cli.SaysPromotionIsDue(n.failureDetail("voters")) })
+	isDue := slices.ContainsFunc(nodes, func(n nodeStatus) bool { return n.PromotionDue })
 	if (isDue || isBetweenPromotions) && countHealthyCandidates(nodes, site) >= nextOdd {
 		return fmt.Errorf("site %s has %s, and more are due", site, cli.FormatCount(voters, "voter"))
 	}

@@ -27,7 +27,7 @@ func (a *addConnectorOperation) chooseSources(p *cli.Printer) error {
 		return err
 	})
 	if err != nil || len(sources.Items) == 0 {
-		return nil //nolint:nilerr // the list is optional, and an older server has none
+		return nil //nolint:nilerr // the list is optional
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nThe connector takes the whole account at %s:\n", a.guide.Provider)

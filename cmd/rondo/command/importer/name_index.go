@@ -43,7 +43,7 @@ func fetchNameIndex(ctx context.Context, c *client.Client) (*nameIndex, error) {
 		PhoneRegion string `json:"phone_region"`
 	}{Field: "company"}
 	for _, path := range []string{"/v1/account-settings", "/v1/numbering"} {
-		if _, err := c.Do(ctx, http.MethodGet, path, nil, &settings); err != nil && !client.IsNotFound(err) { // an older node has neither
+		if _, err := c.Do(ctx, http.MethodGet, path, nil, &settings); err != nil {
 			return nil, fmt.Errorf("read %s: %w", path, err)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"maps"
 	"net/http"
 	"net/url"
@@ -98,12 +97,6 @@ func savePerson(ctx context.Context, to importTarget, result rowResult, name str
 		return result, nil
 	}
 	warnings, err := sendWrite(ctx, to.Client, combineWrites(result.writes))
-	if to.isDryRun && isUnsupported(err) { // a dry run up to 0.17.0 takes neither change sets nor members
-		warnings, err = sendWrite(ctx, to.Client, result.writes[0])
-		if isUnsupported(err) {
-			err = nil
-		}
-	}
 	result.Warnings = append(result.Warnings, warnings...)
 	return result, err
 }
@@ -127,11 +120,6 @@ func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite)
 // omittedWarnings are the API's warnings that an import does not pass on.
 var omittedWarnings = []string{
 	"owner_absent", // most owners are absent while a company moves in, and that says nothing about the file
-}
-
-func isUnsupported(err error) bool {
-	problem, isProblem := errors.AsType[*client.Problem](err)
-	return isProblem && len(problem.Errors) == 1 && problem.Errors[0].Code == "unsupported"
 }
 
 // germanChoices are the values that the German console shows for roles.

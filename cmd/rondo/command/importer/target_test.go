@@ -12,7 +12,7 @@ import (
 func TestDryRunFallsBackToReads(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for name, batch := range map[string]http.HandlerFunc{
-		"older node":           func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadRequest) },
+		"rejecting proxy":      func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadRequest) },
 		"proxy needs a length": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusLengthRequired) },
 		"buffered request":     func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) },
 		"buffered response": func(w http.ResponseWriter, r *http.Request) {

@@ -232,11 +232,8 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 }
 
 // bindToCluster stores the cluster's id before the node's first start. Otherwise the first leader to
-// call would get the node, and a replaced cluster has the same CA. Older releases send no id.
+// call would get the node, and a replaced cluster has the same CA.
 func (o *joinOptions) bindToCluster(clusterID string) error {
-	if clusterID == "" {
-		return nil
-	}
 	_, err := storage.ReplaceDataDirectory(o.dataDir, storage.ClusterSeed{NodeID: o.id, ClusterID: clusterID})
 	return err
 }

@@ -1,7 +1,6 @@
 package manifest
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -111,9 +110,9 @@ func (w *stepSender) sendResource(ctx context.Context, s Step) error {
 	}
 }
 
-// sendFollowUps publishes only the revision of a rule that the step has written. Older nodes accept no change set in a dry run.
+// sendFollowUps publishes only the revision of a rule that the step has written.
 func (w *stepSender) sendFollowUps(ctx context.Context, s Step) (err error) {
-	if s.resource.Kind == catalog.Rule && len(s.followUps) > 1 && !w.plan.isDryRun {
+	if s.resource.Kind == catalog.Rule && len(s.followUps) > 1 {
 		return asPublishError(w.send(ctx, http.MethodPost, "/v1/changes", s.publishAndPauseChanges(w.revision)))
 	}
 	for _, r := range s.followUps {
@@ -137,7 +136,7 @@ func (w *stepSender) send(ctx context.Context, method, path string, body any, op
 	}
 	response, _ := cli.DecodeDoc(raw) // a deletion's response may not be an object
 	w.index = meta.Index
-	w.revision = cmp.Or(meta.Revision, catalog.RevisionOf(response)) // an older node's batch has no ETags
+	w.revision = meta.Revision
 	w.response = catalog.Merge(response, cli.Doc{"warnings": append(cli.ListWarnings(w.response), cli.ListWarnings(response)...)})
 	return nil
 }

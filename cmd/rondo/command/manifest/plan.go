@@ -209,8 +209,8 @@ func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Reso
 		return p.planMissing(ctx, c, resource, isMarkedDeleted(err))
 	}
 	isEmptySection := resource.Kind.SingletonField != "" && len(resource.Doc) == 0
-	if isEmptySection && (client.CodeOf(err) == "no_route" || isForbidden(err) && !p.mode.isExact) {
-		return nil // an export lists sections that an older node, or this caller, knows nothing about
+	if isEmptySection && isForbidden(err) && !p.mode.isExact {
+		return nil // an export lists sections that this caller may not read
 	}
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 
 type turnsReport struct {
 	period
-	PerAgent *bool `json:"per_agent"`
+	PerAgent bool `json:"per_agent"`
 	Turns    int
 	Accounts int `json:"to_account_owners"`
 	Agents   []struct {
@@ -20,7 +20,7 @@ type turnsReport struct {
 		FairShare  float64 `json:"fair_share"`
 		Difference float64
 		Text       string
-		Work       *agentWork // nil from an older node
+		Work       agentWork
 	}
 	Requirements []struct {
 		Requirement            string
@@ -100,7 +100,7 @@ func (r turnsReport) showAgents(p *cli.Printer) error {
 	if r.Accounts > 0 {
 		total += fmt.Sprintf(" (and %d to account owners, without a turn)", r.Accounts)
 	}
-	if r.PerAgent != nil && !*r.PerAgent {
+	if !r.PerAgent {
 		return p.Line("%s. %s", total, perAgentDisabledText)
 	}
 	if err := r.printHeading(p, total); err != nil || len(r.Agents) == 0 {
@@ -113,18 +113,7 @@ func (r turnsReport) showAgents(p *cli.Printer) error {
 	}
 	var rows [][]cli.Cell
 	for _, a := range r.Agents {
-		if a.Work == nil {
-			return r.showTurnsOnly(p)
-		}
 		rows = append(rows, slices.Concat([]cli.Cell{{Text: a.Agent}}, a.Work.cells(), []cli.Cell{{Text: a.Text}}))
 	}
 	return p.Table(slices.Concat([]string{"AGENT"}, workColumns, []string{"WHY"}), rows)
-}
-
-func (r turnsReport) showTurnsOnly(p *cli.Printer) error {
-	var rows [][]cli.Cell
-	for _, a := range r.Agents {
-		rows = append(rows, []cli.Cell{{Text: a.Agent}, {Text: fmt.Sprint(a.Turns)}, {Text: fmt.Sprintf("%.1f", a.FairShare)}, {Text: fmt.Sprintf("%+.1f", a.Difference)}, {Text: a.Text}})
-	}
-	return p.Table([]string{"AGENT", "TURNS", "FAIR SHARE", "DIFFERENCE", "WHY"}, rows)
 }

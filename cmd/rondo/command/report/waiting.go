@@ -14,7 +14,7 @@ var groupings = []string{"team", "inbox", "agent", "hour", "day"}
 
 type waitingTimeReport struct {
 	period
-	PerAgent                            *bool `json:"per_agent"` // nil from a node of an earlier release
+	PerAgent                            bool `json:"per_agent"`
 	All                                 waitingStats
 	Teams, Inboxes, Agents, Hours, Days []waitingGroup
 	Previous                            *waitingTimeReport
@@ -83,7 +83,7 @@ func showWaitingTimeReport(p *cli.Printer, raw []byte, by string) error {
 	if err := decodeReport(raw, &r); err != nil {
 		return err
 	}
-	if by == "agent" && r.PerAgent != nil && !*r.PerAgent {
+	if by == "agent" && !r.PerAgent {
 		return p.Line(perAgentDisabledText)
 	}
 	if err := r.show(p, "Conversations", by); err != nil || r.Previous == nil {

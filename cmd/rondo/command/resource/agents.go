@@ -33,7 +33,6 @@ their presence, and release their conversations when they are absent or leave.`
 its members change.`
 	groupExamples = `  rondo group create night --members ana,ben
   rondo group members add night cleo`
-
 )
 
 var (

@@ -96,7 +96,7 @@ func (f calendarFlags) setCalendar(cmd *cobra.Command, o *cli.Options, path stri
 		}
 		return showCalendarPreview(p, preview)
 	}
-	// Without a preview, as from an older node, the write reports whatever is wrong with the request.
+	// Without a preview, the write reports whatever is wrong with the request.
 	if err == nil {
 		if err := f.confirmPreview(cmd, p, preview); err != nil {
 			return err

@@ -82,10 +82,12 @@ func TestActionRequests(t *testing.T) {
 		{"team edit sales --set /rotation/order=list --unset /rotation/fallback", "PATCH /v1/teams/sales", `{"rotation":{"fallback":null,"order":"list"}}`},
 		{"inbox access add sms a", "PUT /v1/inboxes/sms/access/a", ""},
 		{"inbox members remove sms a", "DELETE /v1/inboxes/sms/members/a", ""},
-		{"inbox test sms --from +1 --requires language=es --requires skill=vip", "POST /v1/inboxes/sms/preview", `{"from":{"address":"+1"},"requires":{"language":"es","skill":"vip"}}`},
+		{"inbox test sms --from +1 --requires language=es --requires skill=vip", "POST /v1/inboxes/sms/preview",
+			`{"from":{"address":"+1"},"requires":{"language":"es","skill":"vip"}}`},
 		{"contact owner set p1 a", "PUT /v1/contacts/p1/owner", `{"agent":"a"}`},
 		{"contact owner clear p1", "DELETE /v1/contacts/p1/owner", ""},
-		{"conversation create --inbox sms --contact p1 --tags a,b --replies-to-team sales", "POST /v1/conversations", `{"contact":"p1","inbox":"sms","replies_to":{"team":"sales"},"tags":["a","b"]}`},
+		{"conversation create --inbox sms --contact p1 --tags a,b --replies-to-team sales", "POST /v1/conversations",
+			`{"contact":"p1","inbox":"sms","replies_to":{"team":"sales"},"tags":["a","b"]}`},
 		{"conversation message sms --id SM1 --from +1 --name Ann", "POST /v1/inboxes/sms/messages", `{"direction":"inbound","from":{"address":"+1","name":"Ann"},"id":"SM1"}`},
 		{"conversation claim c1 a", "POST /v1/conversations/c1/claim", `{"agent":"a"}`},
 		{"conversation assign c1 a --if-assignee b", "PUT /v1/conversations/c1/assignee", `{"agent":"a","if_assignee":"b"}`},
@@ -318,7 +320,7 @@ func TestCompletion(t *testing.T) {
 		"agent show m":                 "mallory\tMallory Quinn\n:4\n",
 		"team create x --members ben,": "ben,mallory\tMallory Quinn\nben,ben\tBen\n:4\n",
 		"agent list --output y":        "table\njson\nyaml\nname\n:4\n",
-		"conversation tag c1 v":    ":4\n",
+		"conversation tag c1 v":        ":4\n",
 	} {
 		out, requests, err := runCommand(t, 200, response, append([]string{"__complete"}, strings.Fields(args)...)...)
 		out, _, _ = strings.Cut(out, "Completion ended")

@@ -101,8 +101,7 @@ func applyPreferenceChanges(now cli.Doc, choices []preferenceChange) cli.Doc {
 			}
 			for _, channel := range notificationChannels {
 				optIn := channel == "slack" || channel == "email"
-				_, known := channels[channel] // a node of an earlier release rejects a channel that it does not know
-				if c.channel == channel || c.channel == "" && (!optIn || !c.on && known) {
+				if c.channel == channel || c.channel == "" && (!optIn || !c.on) {
 					channels[channel] = c.on
 				}
 			}

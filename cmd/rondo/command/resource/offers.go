@@ -30,13 +30,9 @@ var offerActions = []action{
 	{use: "decline OFFER", short: "Decline an offer, passing the conversation to the next agent", args: []string{"offers"}, route: "POST /v1/offers/{0}/decline", fields: []catalog.Field{reasonField}, show: showAction},
 }
 
-// fetchOffers fetches the agent's open offers with their contact and inbox. Older nodes do not
-// support offers and yield an empty list.
+// fetchOffers fetches the agent's open offers with their contact and inbox.
 func (w *watcher) fetchOffers(ctx context.Context) ([]cli.Doc, error) {
 	list, err := getDoc(ctx, w.client, "/v1/offers?agent="+url.QueryEscape(w.agent))
-	if isNotFound(err) {
-		return []cli.Doc{}, nil
-	}
 	docs := listItems(list)
 	for _, d := range docs {
 		conversation, err := getDoc(ctx, w.client, "/v1/conversations/"+url.PathEscape(cli.FormatValue(d["conversation"])))

@@ -37,7 +37,8 @@ func TestScheduleActionRequests(t *testing.T) {
 		}
 	}
 	for _, fieldErr := range []string{"mon", "09:00-12:00", "mon-fry 09:00-12:00", "mon 09:00"} {
-		if _, requests, err := runCommand(t, 200, officeSchedule, "schedule", "set", "office", "--weekly", fieldErr); err == nil || len(requests) != 0 || !strings.Contains(err.Error(), "use days and hours") {
+		_, requests, err := runCommand(t, 200, officeSchedule, "schedule", "set", "office", "--weekly", fieldErr)
+		if err == nil || len(requests) != 0 || !strings.Contains(err.Error(), "use days and hours") {
 			t.Errorf("%q: asked %v, %v", fieldErr, requests, err)
 		}
 	}

@@ -79,7 +79,7 @@ func addNotFoundHints(cmd *cobra.Command, o *cli.Options) {
 func findMissingResource(problem *client.Problem) (kind, id string) {
 	var body struct{ Resource *struct{ Kind, ID string } }
 	if json.Unmarshal(problem.Body, &body) != nil || body.Resource == nil {
-		return cli.ParseMissingResource(problem.Error())
+		return "", ""
 	}
 	return body.Resource.Kind, body.Resource.ID
 }
@@ -99,7 +99,7 @@ func expandIDPrefix(cmd *cobra.Command, o *cli.Options, args []string, err error
 		_, err := c.Do(ctx, http.MethodGet, "/v1/conversations?"+url.Values{"q": {args[0]}, "limit": {"2"}}.Encode(), nil, &found)
 		return err
 	})
-	if failed != nil || len(found.Items) != 1 { // older nodes do not support prefix search
+	if failed != nil || len(found.Items) != 1 {
 		return nil, false
 	}
 	fullID := slices.Clone(args)

@@ -6,7 +6,6 @@
 package snapshot
 
 import (
-
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"

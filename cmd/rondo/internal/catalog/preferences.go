@@ -6,12 +6,12 @@ import "github.com/rondohq/rondo/cmd/rondo/internal/cli"
 // follow a notifier's default. It modifies the view.
 func OwnPreferences(view cli.Doc) cli.Doc {
 	notifications, _ := view["notifications"].(cli.Doc)
-	choices, hasDefaults := view["chosen"].(cli.Doc) // releases up to 0.17.0 have none
+	choices, _ := view["chosen"].(cli.Doc)
 	for kind, value := range notifications {
 		channels, _ := value.(cli.Doc)
 		chosen, _ := choices[kind].(cli.Doc)
 		for _, channel := range []string{"slack", "email"} {
-			if chosen[channel] == nil && (hasDefaults || channels[channel] == false) {
+			if chosen[channel] == nil {
 				delete(channels, channel)
 			}
 		}

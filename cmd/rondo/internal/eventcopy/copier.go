@@ -104,7 +104,7 @@ func (c *Copier) Run(ctx context.Context) error {
 // errReachedEnd ends a copy that has the event Copier.Until.
 var errReachedEnd = errors.New("the copy is complete")
 
-// isSigningRejected reports whether err may be from an older release, an unfinished upgrade or a
+// isSigningRejected reports whether err may be from an unfinished upgrade or a
 // token that cannot see every event. Each of those still allows an unsigned copy.
 func isSigningRejected(err error) bool {
 	problem := (*client.Problem)(nil)

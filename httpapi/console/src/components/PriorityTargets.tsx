@@ -15,7 +15,6 @@ interface Props {
 
 /** The times of a service level target for higher priorities. */
 export function PriorityTargets({ level, onChange, fieldErrors }: Props) {
-  // During a rolling upgrade, an older node may respond without the list.
   const entries = level.by_priority ?? [];
   const unused = [...namedLevels, ...allLevels].find((priority) => priority > 0 && !entries.some((entry) => entry.priority === priority));
   const change = (at: number, part: Partial<Entry>) =>

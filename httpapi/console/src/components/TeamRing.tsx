@@ -24,7 +24,7 @@ function narrowToInbox(ring: Rotation, { inbox, next, no_access }: Rotation["nex
 /** Shows a team's rotation. If who is next depends on the inbox, the user selects the inbox. */
 export function TeamRing({ ring, isInList, children }: Props) {
   const [selected, setSelected] = useState("");
-  const { next_by_inbox: all = [], next_depends_on: dependsOn = [] } = ring; // an older node sends neither
+  const { next_by_inbox: all, next_depends_on: dependsOn } = ring;
   const differs = dependsOn.includes("inbox");
   const shown = all.find(({ inbox }) => inbox === selected) ?? all.find(({ next }) => next.length > 0) ?? all[0];
   const names = Object.fromEntries(all.map(({ inbox }) => [inbox, inboxes.value.get(inbox)?.name ?? inbox]));

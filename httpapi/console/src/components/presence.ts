@@ -26,6 +26,3 @@ export const indefiniteField = (indefinite: boolean) => (isUpgradedTo(13) ? { in
 
 /** Returns the field that lets a status replace the current time off, which otherwise stays in force. */
 export const replacingField = (replaces: boolean) => (replaces && isUpgradedTo(17) ? { keep_plans: false } : {});
-
-/** Returns the planned changes, soonest first. During a rolling upgrade, an older node responds with only one. */
-export const plansOf = ({ plans, planned }: Agent["presence"]) => plans ?? (planned ? [planned] : []);

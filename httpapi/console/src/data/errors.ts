@@ -1,13 +1,12 @@
 import { type Fault, NoAnswer, type Problem, Refusal } from "../../client/rondo";
 import { interpolate, t } from "../texts";
 import { formatDuration } from "../texts/times";
-import { withFactsFromDetail } from "./olderNodes";
 
 export const toSentence = (detail: string) => detail.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^.?!]$/, "$&.");
 
 /** Returns the message for a validation error, chosen by its code and field. Without limits or a value, it is more general. */
 export function describeFieldError(error: Fault): string {
-  const { code, detail, pointer = "", min, max, value } = withFactsFromDetail(error);
+  const { code, detail, pointer = "", min, max, value } = error;
   const { fields, limits } = t.errors;
   const isDuration = pointer.endsWith("_seconds");
   const format = (n: number) => (isDuration ? formatDuration(n * 1000) : n.toLocaleString(t.language));

@@ -2,7 +2,7 @@ import { signal } from "@preact/signals";
 import { staleAfterMs } from "./refresher";
 
 // A node that hangs keeps the event stream open, but no longer reports its position every second. A visible tab then
-// probes the node, because a node up to 0.17.0 is also silent whenever nothing happens.
+// probes the node, because a proxy may only be holding back the stream.
 
 /** Whether the stream's node has been silent for too long. */
 export const nodeStalled = signal(false);

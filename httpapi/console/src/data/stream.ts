@@ -232,7 +232,6 @@ function giveUpReading(): void {
 const isFromReader = ({ kind }: StreamMessage) => !["hello", "ping", "stalled", "wanted", "signedOut"].includes(kind);
 
 export function startStream(): void {
-  // A tab that still runs a console up to 0.17.0 needs all events, and uses another name.
   const name = `rondo:topics:${baseUrl}:${currentUser.value?.actor}`;
   channel = new BroadcastChannel(name);
   const lock = new ReaderLock(name, { read: readStream, onLost: giveUpReading, ping: () => broadcast({ kind: "ping" }) });

@@ -3,7 +3,6 @@ import { Refusal } from "../../client/rondo";
 import { sleep } from "../../client/wait";
 import { api } from "./api";
 import { includesTopics, noTopics, type TopicSet } from "./subscriptions";
-import { guessTouchedTopics } from "./topics";
 
 export type ReaderMessage = StreamItem | { kind: "coverage"; topics: TopicSet } | { kind: "signedOut" };
 
@@ -18,8 +17,6 @@ const lingerMs = 10_000;
 export class StreamReader {
   private connection = new AbortController();
   private requested = noTopics;
-  /** Whether the node has rejected the topics, as one up to 0.17.0 does. It then sends all events. */
-  private isUnfiltered = false;
   private isStopped = false;
   private lingerTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -34,14 +31,12 @@ export class StreamReader {
     if (!this.getPosition()) return; // this is called again after the first position
     const wanted = this.listWanted();
     clearTimeout(this.lingerTimer);
-    if (this.isUnfiltered) this.report({ kind: "coverage", topics: wanted });
-    else if (!includesTopics(this.requested, wanted)) this.connection.abort();
+    if (!includesTopics(this.requested, wanted)) this.connection.abort();
     else if (!includesTopics(wanted, this.requested)) this.lingerTimer = setTimeout(() => this.connection.abort(), lingerMs);
   }
 
   /** Moves to another node. */
   leave(node: string): void {
-    this.isUnfiltered = false;
     this.connection.abort();
     this.report({ kind: "lost", node });
   }
@@ -59,8 +54,7 @@ export class StreamReader {
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
         if (error.problem.status === 401) this.report({ kind: "signedOut" });
-        if (this.isUnfiltered || [401, 403].includes(error.problem.status)) return;
-        this.isUnfiltered = true;
+        return;
       }
       await sleep(gatherMs);
     }
@@ -72,20 +66,9 @@ export class StreamReader {
     this.requested = this.listWanted();
     this.report({ kind: "coverage", topics: this.requested });
     const { signal } = this.connection;
-    const only = this.isUnfiltered ? {} : { topics: this.requested.events.join(), changes: this.requested.changes.join() };
-    let wasLost = false;
+    const only = { topics: this.requested.events.join(), changes: this.requested.changes.join() };
     for await (const item of readEventStream(api, { after: this.getPosition(), only, signal }, spreadMs)) {
       if (signal.aborted) return;
-      wasLost ||= item.kind === "lost";
-      if (this.isUnfiltered && wasLost && item.kind === "open") {
-        this.isUnfiltered = false; // the node may have been upgraded
-        return;
-      }
-      if (this.isUnfiltered && item.kind === "event") {
-        const { id, time } = item.event;
-        const topics = Object.fromEntries(guessTouchedTopics(item.event).map((topic) => [topic, Number.parseInt(id, 10)]));
-        this.report({ kind: "changes", changes: { topics, time } });
-      }
       this.report(item);
     }
   }

@@ -31,27 +31,3 @@ export const topicsOverlap = (a: Topic, b: Topic) => a === b || covers(a, b) || 
 /** Returns a test that rejects the changes of other contacts, and accepts all other changes. Until the contacts are known, it accepts all. */
 export const onlyContacts = (listShown: () => string[] | undefined) => (changed: Topic) =>
   !changed.startsWith("contact:") || (listShown()?.some((id) => topicsOverlap(`contact:${id}`, changed)) ?? true);
-
-/** Returns every topic that an event may have touched. A node up to 0.17.0 does not say, and sends all events instead. */
-export function guessTouchedTopics({ type, data }: Event): Topic[] {
-  const family = `${type.split(".")[0]}.*` as Topic;
-  const isIn = (...families: Topic[]) => families.includes(family);
-  const topics: Topic[] = [type as Topic, family];
-  const add = (kind: TopicKind, ...ids: Array<string | null>) => {
-    for (const id of ids) if (id) topics.push(`${kind}:${id}`);
-  };
-  add("notices", ...data.notices.map(({ agent }) => agent));
-  if (isIn("notifications.*")) add("notices", data.agent);
-  if (isIn("offer.*")) add("offers", data.agent);
-  if (isIn("contact.*", "form.*") || data.decision) add("contact", data.contact, data.merged);
-  add("customer", data.contact);
-  if (data.decision) topics.push("decisions");
-  if (data.conversation) topics.push("conversations", "unassigned", "assignee:*", "team:*", `conversation:${data.conversation}`);
-  if (isIn("inbox.*", "team.*", "group.*", "schedule.*", "shift.*") || ruleTopics.includes(type as Topic)) topics.push("access", "routing");
-  if (type === "agent.changed" || type === "agent.removed") topics.push("access");
-  if (data.decision || (!isIn("message.*", "rule.*", "notifications.*") && (data.conversation || data.agent || data.team))) {
-    topics.push("rotations", "rotation:*");
-    add("agent", data.conversation ? "*" : data.agent);
-  }
-  return topics;
-}

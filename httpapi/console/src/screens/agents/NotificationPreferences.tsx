@@ -15,8 +15,7 @@ export function NotificationPreferences({ agent }: { agent: Agent }) {
   const read = async (fresh = {}) => (await api.call("GET /v1/agents/{id}/preferences", { path }, fresh)).data;
   const { value } = useLive(`preferences/${agent.id}`, read, ["agent.preferences_changed", "connector.*"]);
   if (!value) return null;
-  // During a rolling upgrade, an older node may respond without `connected` and without the newer kinds.
-  const external = (["slack", "email"] as const).filter((item) => value.connected?.includes(item));
+  const external = (["slack", "email"] as const).filter((item) => value.connected.includes(item));
   const kinds = (Object.keys(texts.kinds) as Kind[]).filter((kind) => kind in value.notifications);
   const channels: Channel[] = ["list", ...external];
   const toggle = (kind: Kind, channel: Channel, on: boolean) => {

@@ -5,7 +5,7 @@ import { DateField } from "../../components/entry/DateField";
 import { FormDialog } from "../../components/FormDialog";
 import { InlineLabel } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
-import { indefiniteField, plansOf, replacingField, statusReason } from "../../components/presence";
+import { indefiniteField, replacingField, statusReason } from "../../components/presence";
 import { listTimeZones } from "../../components/timeZones";
 import { useRouteParam } from "../../components/useRouteParam";
 import { runAction } from "../../data/actions";
@@ -70,7 +70,7 @@ function describeCalendarAbsences(agent: Agent, absences: Array<{ from: string; 
     const hasBegun = Date.parse(from) <= clusterNow();
     if (hasBegun && isFromCalendar(presence)) return [];
     const hasReturned = hasBegun && presence.status === "available";
-    const isPlannedToo = plansOf(presence).some((plan) => plan.deputy && plan.from < until && (!plan.until || plan.until > from));
+    const isPlannedToo = presence.plans.some((plan) => plan.deputy && plan.from < until && (!plan.until || plan.until > from));
     const deputy = hasBegun || isPlannedToo ? null : standing_deputy;
     const period = describeAbsence({ status: "away", from, until, deputy, reason: null }, zoneOf(agent));
     return [hasReturned ? `${period} · ${t.leave.endedEarly}` : period];
@@ -82,7 +82,7 @@ export function TimeOff({ agent }: { agent: Agent }) {
   const texts = t.timeOff;
   const [editing, setEditing] = useRouteParam("timeOff");
   const { presence } = agent;
-  const plans = plansOf(presence);
+  const plans = presence.plans;
   const current = presence.status === "away" || presence.indefinite ? { ...presence, from: presence.since } : undefined;
   // No event says that a calendar has a new absence.
   const { value: polled } = usePolled(async () => (await api.call("GET /v1/agents/{id}", { path: { id: agent.id } })).data, pollIntervalMs);
@@ -133,7 +133,7 @@ function isAwayThroughout(agent: Agent | undefined, { first, last, zone }: { fir
   if (!agent) return false;
   const { presence } = agent;
   const current = presence.status === "away" || presence.indefinite ? [{ from: presence.since, until: presence.until }] : [];
-  const planned = plansOf(presence).filter(({ status }) => status !== "available");
+  const planned = presence.plans.filter(({ status }) => status !== "available");
   return [...current, ...planned, ...(presence.calendar_absences ?? [])].some(
     ({ from, until }) => dayOf(Date.parse(from), zone) <= first && (!until || (last !== "" && lastDayOf(until, zone) >= last)),
   );
@@ -163,9 +163,9 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
   const editsPlan = absence !== undefined && Date.parse(absence.from) > clusterNow();
   // A day that was not edited keeps its time of day, which the API or a calendar may have set.
   const from = editsPlan && isUnchanged("first") ? absence.from : form.first > today ? startOfDay(form.first, zone) : null;
-  const replaced = from && plansOf(agent.presence).find((plan) => plan.from !== absence?.from && (plan.from === from || !isUpgradedTo(11)));
+  const replaced = from && agent.presence.plans.find((plan) => plan.from !== absence?.from && (plan.from === from || !isUpgradedTo(11)));
   const running = from && agent.presence.status === "away" ? [{ ...agent.presence, from: agent.presence.since }] : [];
-  const overlapped = [...running, ...plansOf(agent.presence)].find((other) => other.from !== absence?.from && overlaps(other, form, zone));
+  const overlapped = [...running, ...agent.presence.plans].find((other) => other.from !== absence?.from && overlaps(other, form, zone));
   const submit = async () => {
     const path = { id: agent.id };
     const until = isUnchanged("last") ? (absence?.until ?? null) : form.last ? startOfDay(addDays(form.last, 1), zone) : null;

@@ -4,7 +4,7 @@ import { type Pair, toMergePatch, withoutBlankPairs } from "../../components/Pai
 /** Secrets are never returned, so they start empty. An empty secret keeps its stored value. */
 export function toForm(webhook: Webhook) {
   const { name, url, types, inbox, team, off, include_details, include_answers, content_type } = webhook;
-  const { method, body, escape_chat, skip_actor, header_name, headers = {}, secret_headers = [] } = webhook; // older nodes omit both
+  const { method, body, escape_chat, skip_actor, header_name, headers, secret_headers } = webhook;
   return {
     name,
     url,

@@ -89,7 +89,6 @@ function Report({ params }: { params: ReportParams }) {
 function Share({ report }: { report: OwnTurnsReport }) {
   const { summary, other_causes } = texts.explain(report);
   const { share } = report;
-  if (!share.work) return <p class="turns-summary">{summary}</p>; // from an older node, during a rolling upgrade
   const figures: [string, number][] = [
     ...workFigures.map((key): [string, number] => [fairnessTexts.figures[key], share.work[key]]),
     [fairnessTexts.kept, share.work.kept],

@@ -29,10 +29,7 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
   );
   const report = found.value;
   const { sorted: agents, head } = useSorting(
-    // During a rolling upgrade, an older node can answer without `work`.
-    (report?.agents ?? [])
-      .filter(({ work }) => work)
-      .sort((a, b) => distanceFromShare(b) - distanceFromShare(a) || compareNames(a.name, b.name)),
+    [...(report?.agents ?? [])].sort((a, b) => distanceFromShare(b) - distanceFromShare(a) || compareNames(a.name, b.name)),
     [
       { key: "agent", name: t.reports.agent, value: (agentTurns) => agentTurns.name },
       ...workFigures.map((key) => ({ key, name: texts.figures[key], value: ({ work }: AgentTurns) => work[key], class: "work-figure" })),

@@ -14,7 +14,7 @@ import { isStandaloneLead } from "./Lead";
 
 const isWebLink = (url: string) => /^https?:\/\//i.test(url);
 
-/** During a rolling upgrade, an older node responds with only the provider's link. */
+/** The response to a write has only the provider's link. */
 function replyUrl({ reply, attributes }: Conversation): string {
   const url = (reply ? reply.url : attributes.url) ?? "";
   return isWebLink(url) || /^(mailto|sms|tel):/i.test(url) ? url : "";
