@@ -90,14 +90,13 @@ func TestValuesReachTheAPIInItsUnits(t *testing.T) {
 	t.Setenv(cli.ServersEnv, startEchoServer(t, http.StatusOK))
 	midnight := time.Date(2027, 1, 5, 0, 0, 0, 0, time.Local).UTC().Format(time.RFC3339)
 	for line, want := range map[string]string{
-		"inbox create a --reopen-within 7d":      `"reopen_within_seconds":604800`,
-		"team edit a --set /wrap_up_seconds=2m":  `"wrap_up_seconds":120`,
-		"agent away a --until 2027-01-05":        `"until":"` + midnight,
-		"agent skipped a --since 36500d":         "since=19",
-		"token set a --expires 36500d":           `"expires_at":"21`,
-		"report waiting --within-seconds 2m":     "within_seconds=120",
-		"report turns --from 1h30m":              "from=5400s",
-		"cluster retention --closed 8760h --yes": `"closed_days":365`,
+		"inbox create a --reopen-within 7d":     `"reopen_within_seconds":604800`,
+		"team edit a --set /wrap_up_seconds=2m": `"wrap_up_seconds":120`,
+		"agent away a --until 2027-01-05":       `"until":"` + midnight,
+		"agent skipped a --since 36500d":        "since=19",
+		"token set a --expires 36500d":          `"expires_at":"21`,
+		"report waiting --within-seconds 2m":    "within_seconds=120",
+		"report turns --from 1h30m":             "from=5400s",
 	} {
 		out, err := captureOutput(t, strings.Fields(line+" -o json")...)
 		if err != nil || !strings.Contains(strings.ReplaceAll(out, " ", ""), want) {

@@ -212,7 +212,7 @@ func TestTextsNameOnlyCommandsThatHelpShows(t *testing.T) {
 func TestMentionCheckerFindsMistakes(t *testing.T) {
 	c := newMentionChecker()
 	for _, page := range []string{
-		"Run `rondo agent unplann ana`.", "Run `sudo rondo\ntokn list`.", "`rondo presence unplan`", "`webhook exchange`",
+		"Run `rondo agent unplann ana`.", "Run `sudo rondo\ntokn list`.", "`rondo presence unplan`", "`webhook ls`",
 		"`rondo team set a --mode x`", "`team set --mode`", "`--no-such-flag 5`", "`--assign-forms`", "`rondo verify --key k`",
 		"```sh\nrondo team set a \\\n  --mode x\n```",
 	} {

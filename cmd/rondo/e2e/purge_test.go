@@ -220,7 +220,7 @@ func TestHistoryRetention(t *testing.T) {
 	s.awaitReady(t)
 	s.plantPersonalData(t, "p1", "zyxwvut")
 	s.wantClusterCommandOutput(t, `{"history":{"days":null}}`, "retention")
-	wantCommandRejected(t, "at least 7", "cluster", "retention", "--history", "6", "--server", s.url)
+	wantCommandRejected(t, "36500", "cluster", "retention", "--history", "36501", "--server", s.url)
 	s.wantClusterCommandOutput(t, `{"history":{"days":7}}`, "retention", "--history", "7")
 	s.stop(t)
 

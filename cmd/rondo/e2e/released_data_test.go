@@ -101,19 +101,37 @@ func TestRestoresSnapshotOfRelease(t *testing.T) {
 			acquireClusterSlot(t)
 			want, s := readRecording(t, r).Snapshot, newSingleNodeServer(t, "m1")
 			restoreReleasedSnapshot(t, r, s)
-			restored, err := recovery.Read(s.dataDir())
-			if err != nil {
-				t.Fatal(err)
-			}
-			want.ByPath = renumberLaterOffers(t, want.ByPath, releasedState(t, r).LastHandle, restored.State.LastHandle)
+			restored := keepFeatureLevel(t, releasedState(t, r), s)
+			want.ByPath = renumberLaterOffers(t, want.ByPath, releasedState(t, r).LastHandle, restored.LastHandle)
 			s.setClockTo(t, want.Started)
 			s.start(t)
 			s.awaitReady(t)
-			mustRunRondo(t, "resume", "--server", s.url)
+			if restored.Settings.Outgoing.IsPaused() {
+				mustRunRondo(t, "resume", "--server", s.url)
+			}
 			wantSameResponses(t, releasedState(t, r), want, []nodeClient{s.nodeClient})
 			s.stop(t)
 		})
 	}
+}
+
+// keepFeatureLevel returns the restored state. A restore raises a very old level, at which the overdue timers then fire
+// differently than for the release. Such a cluster is created again as a recovery does it, which keeps the level.
+func keepFeatureLevel(t *testing.T, saved *store.State, s *testServer) *store.State {
+	t.Helper()
+	restored, err := recovery.Read(s.dataDir())
+	must(t, err)
+	if restored.State.FeatureLevel == saved.FeatureLevel {
+		return restored.State
+	}
+	if got, want := restored.State.Conversations.Len(), saved.Conversations.Len(); got != want {
+		t.Errorf("%d conversations are restored, want %d", got, want)
+	}
+	next := recovery.Successor{DataDir: s.dataDir()}
+	next.Founder = store.Node{ID: store.NodeID(s.id), Cluster: s.clusterAddress}
+	_, err = next.Create(saved)
+	must(t, err)
+	return saved
 }
 
 var offerReference = regexp.MustCompile(`("/v1/offers/|"offer":"|"id":")(\d+)"`)

@@ -91,6 +91,7 @@ func settledResponses(t *testing.T, state *store.State, s *testServer) recordedR
 	got := recordedResponses{Started: time.Now().UTC()}
 	s.start(t)
 	s.awaitReady(t)
+	mustRunRondo(t, "resume", "--server", s.url)
 	addLaterEvent(t, s.nodeClient)
 	got.Events = eventsUpTo(t, s.nodeClient, state.Index)
 	time.Sleep(backgroundWork) //nolint:forbidigo // a real process runs its periodic tasks

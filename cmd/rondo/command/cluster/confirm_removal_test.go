@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/httpapi/clusterhealth"
 )
 
 func votersWithHealth(healthy ...bool) (list []nodeStatus) {
@@ -40,6 +42,9 @@ func TestRemovalText(t *testing.T) {
 		"the one that is asked":    {votersWithHealth(true, true, true), "", "http://h:2/", "Without n2 the cluster cannot tolerate"},
 		"one of another address":   {votersWithHealth(true, true, true), "", "http://else:2", ""},
 	} {
+		for i, n := range c.nodes {
+			c.nodes[i].IfRemoved = clusterhealth.EffectOfNodeRemoval(toHealthNodes(c.nodes), n.ID)
+		}
 		if got := removalText(c.nodes, c.id, c.address); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
@@ -65,7 +70,8 @@ func TestConfirmRemoval(t *testing.T) {
 		removed := false
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			removed = removed || r.Method == http.MethodDelete
-			_, _ = w.Write([]byte(`{"id":"n2","items":[{"id":"n1","role":"voter","healthy":true},{"id":"n2","role":"voter","healthy":true},{"id":"n3","role":"voter","healthy":true}]}`))
+			_, _ = w.Write([]byte(`{"id":"n2","items":[{"id":"n1","role":"voter","healthy":true},
+				{"id":"n2","role":"voter","healthy":true,"if_removed":"` + clusterhealth.EffectNoSpare + `"},{"id":"n3","role":"voter","healthy":true}]}`))
 		}))
 		o := &options{servers: []string{s.URL}, timeout: defaultTimeout, format: formatText, canPrompt: func() bool { return c.person }}
 		cmd := o.removeNodeCommand()

@@ -27,7 +27,7 @@ type clusterHealth struct {
 	Notices     []string
 }
 
-// fetch fetches the cluster's health. It leaves h empty if the node's release lacks the endpoint.
+// fetch fetches the cluster's health.
 func (h *clusterHealth) fetch(ctx context.Context, c *client.Client) error {
 	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/health", nil, h)
 	return err

@@ -3,6 +3,8 @@ package cluster
 import (
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/httpapi/clusterhealth"
 )
 
 func TestCheckFailsOnUnequalSettings(t *testing.T) {
@@ -10,14 +12,13 @@ func TestCheckFailsOnUnequalSettings(t *testing.T) {
 		return nodeStatus{ID: id, Role: "voter", Leader: id == "n1", Reachable: true, Healthy: true, SharedSettings: map[string]string{"webhook_hosts": hosts}}
 	}
 	nodes := []nodeStatus{node("n1", "a"), node("n2", "b"), node("n3", "a")}
-	var h clusterHealth
-	h.computeIfMissing(nodes)
+	h := clusterHealth{State: clusterhealth.StateHealthy}
 	if err := h.checkHealthy(nodes, 0); err == nil || !strings.Contains(err.Error(), "webhook_hosts differs between nodes (n1, n3 versus n2)") {
 		t.Errorf("unequal settings: %v", err)
 	}
 	nodes[1].SharedSettings = nil
 	if err := h.checkHealthy(nodes, 0); err != nil {
-		t.Errorf("a node of an older release: %v", err)
+		t.Errorf("a node that reports no settings: %v", err)
 	}
 }
 

@@ -10,7 +10,7 @@ func TestRetentionChangesOnlyWhatIsNamed(t *testing.T) {
 	for flags, want := range map[string]string{
 		"":                                  "",
 		"--closed 9d --history 9 --dry-run": "",
-		"--closed 365d":                     `retention {"closed_days":365,"archive":"none"}`,
+		"--closed 8760h":                    `retention {"closed_days":365,"archive":"none"}`,
 		"--archive backups":                 `retention {"closed_days":30,"archive":"backups"}`,
 		"--inactive-contacts forever":       `inactive-retention {"conversation_days":50,"contact_days":null}`,
 		"--closed forever --history 240h":   `retention {"closed_days":null,"archive":null}history-retention {"days":10}`,

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/clusterhealth"
 )
 
 const twoNodes = `{"items":[
@@ -29,6 +30,10 @@ func runCommand(t *testing.T, status int, response string, args ...string) (out 
 		}
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(status)
+		if r.URL.Path == "/v1/cluster/health" {
+			_, _ = w.Write(addHealthOfNodes(response))
+			return
+		}
 		_, _ = w.Write([]byte(response))
 	}))
 	defer s.Close()
@@ -40,6 +45,20 @@ func runCommand(t *testing.T, status int, response string, args ...string) (out 
 	cmd.SetArgs(append(args, "--server", s.URL))
 	err = cmd.ExecuteContext(t.Context())
 	return stdout.String(), requests, err
+}
+
+// addHealthOfNodes lets a list of nodes also serve as the health that a node would report for them.
+func addHealthOfNodes(response string) []byte {
+	var list struct{ Items []nodeStatus }
+	var fields map[string]any
+	if json.Unmarshal([]byte(response), &list) != nil || json.Unmarshal([]byte(response), &fields) != nil || fields["state"] != nil {
+		return []byte(response)
+	}
+	known := toHealthNodes(list.Items)
+	health := clusterhealth.AssessClusterHealth(known)
+	fields["state"], fields["says"], fields["may_fail"] = health.State, health.Summary(known), health.FailureTolerance
+	encoded, _ := json.Marshal(fields)
+	return encoded
 }
 
 // TestUpgradeHint checks that the hint says what an upgrade is waiting for. There is no hint for a finished
@@ -218,6 +237,7 @@ func TestLocalOnlyNodeIsNotCalledExposed(t *testing.T) {
 
 func TestStatusGivesRecoveryInstructionsOnce(t *testing.T) {
 	const waiting = `{"items":[{"id":"n4","role":"voter","leader":true,"reachable":true,"failing":[{"name":"membership"}],
+		"reason_code":"` + clusterhealth.ReasonRecoveryNeedsOperator + `",
 		"reason":"this node serves no requests, because it waits. Run rondo recover --abandon"}]}`
 	out, _, err := runCommand(t, 200, waiting, "status", "--check")
 	if !errors.Is(err, ErrUnhealthy) || strings.Count(out+err.Error(), "--abandon") != 1 {

@@ -54,16 +54,15 @@ func TestSwitchoverChangesNothingWithoutThreeHealthyNodes(t *testing.T) {
 
 // Nodes are voters (v), healthy non-voters (n) or unhealthy non-voters (x).
 func TestSwitchoverWaitsForDueVotes(t *testing.T) {
-	const due = "waiting for n2 and n3 to become voters"
 	for _, c := range []struct {
-		roles, detail string
-		waits         bool
+		roles        string
+		isDue, waits bool
 	}{
-		{"vnn", due, true},
-		{"vvn", "", true},
-		{"vvvnn", due, true},
-		{"vvvnx", due, false},
-		{"vnn", "", false}, // cluster.max_voters is 1
+		{"vnn", true, true},
+		{"vvn", false, true},
+		{"vvvnn", true, true},
+		{"vvvnx", true, false},
+		{"vnn", false, false}, // cluster.max_voters is 1
 	} {
 		nodes := make([]nodeStatus, len(c.roles))
 		for i, role := range c.roles {
@@ -72,7 +71,7 @@ func TestSwitchoverWaitsForDueVotes(t *testing.T) {
 				nodes[i].Role = "voter"
 			}
 		}
-		nodes[0].Failing = []struct{ Name, Detail string }{{"voters", c.detail}}
+		nodes[0].PromotionDue = c.isDue
 		if err := checkSiteHasVoters(nodes, "a"); (err != nil) != c.waits {
 			t.Errorf("%+v: %v", c, err)
 		}

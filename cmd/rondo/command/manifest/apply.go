@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -136,7 +137,7 @@ func (w *stepSender) send(ctx context.Context, method, path string, body any, op
 	}
 	response, _ := cli.DecodeDoc(raw) // a deletion's response may not be an object
 	w.index = meta.Index
-	w.revision = meta.Revision
+	w.revision = cmp.Or(meta.Revision, catalog.RevisionOf(response))
 	w.response = catalog.Merge(response, cli.Doc{"warnings": append(cli.ListWarnings(w.response), cli.ListWarnings(response)...)})
 	return nil
 }

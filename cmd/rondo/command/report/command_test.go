@@ -32,13 +32,14 @@ func runCommand(t *testing.T, response string, args ...string) (out, request str
 
 const (
 	sampleTurns = `{"from":"2026-11-30T23:00:00.000Z","to":null,"zone":"Europe/Berlin","kept_since":"2026-12-02T23:00:00.000Z","truncated":true,"turns":12,
-"agents":[{"agent":"ana","turns":3,"fair_share":6,"difference":-3,"text":"3 turns fewer than the fair share: 3 on a break"}]}`
+"per_agent":true,"agents":[{"agent":"ana","work":{"kept":3,"share":6,"difference":-3},
+"text":"3 turns fewer than the fair share: 3 on a break"}]}`
 	sampleOwn = `{"zone":"Europe/Berlin","teams":["sales"],"hidden_teams":["vip"],"summary":"1 turn; 2 were due.","other_causes":["1 more from refunds"],"share":{"agent":"ana"},"list":"missed","entry_count":3,
 "without_turn":[{"kind":"owner","to_others":4,"to_agent":1}],"entries":[{"at":"2026-12-01T08:00:00.000Z","team":"sales","conversation":null,"reason":"no_access","lost":0.5}]}`
 	sampleTeams = `{"teams":[{"team":"sales","waiting":3,"longest_wait_seconds":840,"overdue":1,"members":5,"available":2,"open":9,"load_percent":75,
 "service_level":{"percent":50},"trouble":["overdue"]}]}`
 	sampleAgents = `{"all":{"came":4,"first_reply":{"within":2}},"agents":[{"agent":"ana","came":4,"first_reply":{"count":3,"ongoing":1,"within":2},
-"service_level":{"percent":87.5,"target_percent":80}}],"previous":{}}`
+"service_level":{"percent":87.5,"target_percent":80}}],"previous":{},"per_agent":true}`
 	sampleWaiting = `{"from":null,"to":null,"zone":"UTC","truncated":false,"all":{"came":7,"waited":{"median_seconds":75,"p95_seconds":7500,"longest_seconds":180000},
 "first_reply":{"median_seconds":null,"p95_seconds":null,"longest_seconds":null},"waiting":2,"unanswered":7},"teams":[],"inboxes":[],"hours":[{"day":"mon","hour":9,"came":7,"waited":{},"first_reply":{}}],"days":[]}`
 )
@@ -47,7 +48,7 @@ var padding = regexp.MustCompile(` {2,}`)
 
 func TestReportsAreShown(t *testing.T) {
 	for _, c := range []struct{ args, answer, asked, want string }{
-		{"turns --team sales --from 2026-12-01", sampleTurns, "/v1/reports/turns?from=2026-12-01&team=sales", "ana    3      6.0         -3.0        3 turns fewer"},
+		{"turns --team sales --from 2026-12-01", sampleTurns, "/v1/reports/turns?from=2026-12-01&team=sales", "3  6  -3  3 turns fewer"},
 		{"turns", sampleTurns, "/v1/reports/turns?", "Turns: 12 from 2026-12-01 00:00:00 (Europe/Berlin)\nData before 2026-12-03 00:00:00 is no longer retained"},
 		{"turns", `{"per_agent":false,"relaxed":1,"relaxations":2,"requirements":[{"requirement":"skill=tax","turns":3,"queued":4,"skipped":5}]}`, "/v1/reports/turns?",
 			"relaxed skills: 1 (steps: 2)\nREQUIREMENT  TURNS  QUEUED  AGENTS SKIPPED\nskill=tax    3      4       5"},

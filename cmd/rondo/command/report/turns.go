@@ -15,12 +15,9 @@ type turnsReport struct {
 	Turns    int
 	Accounts int `json:"to_account_owners"`
 	Agents   []struct {
-		Agent      string
-		Turns      int
-		FairShare  float64 `json:"fair_share"`
-		Difference float64
-		Text       string
-		Work       agentWork
+		Agent string
+		Text  string
+		Work  agentWork
 	}
 	Requirements []struct {
 		Requirement            string

@@ -169,7 +169,8 @@ func TestPreferencesSendOnlyOwnChoices(t *testing.T) {
 func TestPreferences(t *testing.T) {
 	const now = `{"notifications":{"assigned":{"list":true,"stream":true,"webhook":false},"held":{"list":true,"stream":true,"webhook":true}}}`
 	out, requests, err := runCommand(t, 200, now, "notification", "preferences", "ann", "--off", "held:stream", "--on", "assigned", "--off", "waiting")
-	want := `{"notifications":{"assigned":{"list":true,"stream":true,"webhook":true},"held":{"list":true,"stream":false,"webhook":true},"waiting":{"list":false,"stream":false,"webhook":false}}}`
+	want := `{"notifications":{"assigned":{"list":true,"stream":true,"webhook":true},"held":{"list":true,"stream":false,"webhook":true},` +
+		`"waiting":{"email":false,"list":false,"slack":false,"stream":false,"webhook":false}}}`
 	if err != nil || len(requests) != 2 || requests[1].line != "PUT /v1/agents/ann/preferences" || requests[1].body != want {
 		t.Errorf("%v %+v\nwant %s", err, requests, want)
 	}
@@ -178,7 +179,8 @@ func TestPreferences(t *testing.T) {
 	}
 	const withSlack = `{"notifications":{"held":{"slack":false},"offered":{"slack":true}}}`
 	_, requests, err = runCommand(t, 200, withSlack, "notification", "preferences", "ann", "--on", "held", "--on", "held:email", "--off", "offered")
-	want = `{"notifications":{"held":{"email":true,"list":true,"slack":false,"stream":true,"webhook":true},"offered":{"list":false,"slack":false,"stream":false,"webhook":false}}}`
+	want = `{"notifications":{"held":{"email":true,"list":true,"slack":false,"stream":true,"webhook":true},` +
+		`"offered":{"email":false,"list":false,"slack":false,"stream":false,"webhook":false}}}`
 	if err != nil || requests[1].body != want {
 		t.Errorf("Slack and email are enabled only by name: %v %+v", err, requests)
 	}

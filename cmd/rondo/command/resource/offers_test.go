@@ -47,14 +47,3 @@ func TestSecondsLeftOnScreen(t *testing.T) {
 		}
 	}
 }
-
-// TestWatchWithoutOffers checks that a node that does not support offers does not end the watch.
-func TestWatchWithoutOffers(t *testing.T) {
-	n := &streamingNode{open: 3, events: make(chan string), offer: "none"}
-	out, stop, end := startWatch(t, n, "-o", "json")
-	out.await(t, `"offers":[]`)
-	stop()
-	if err := end(); err != nil {
-		t.Error(err)
-	}
-}

@@ -19,7 +19,7 @@ func TestSuggestsSimilarID(t *testing.T) {
 				return
 			}
 			w.WriteHeader(http.StatusNotFound)
-			_, _ = io.WriteString(w, `{"status":404,"code":"not_found","title":"Not found","detail":"there is no agent \"`+id+`\""}`)
+			_, _ = io.WriteString(w, `{"status":404,"code":"not_found","title":"Not found","resource":{"kind":"agent","id":"`+id+`"}}`)
 		}, "agent", "show", id)
 		if message := cli.ErrorWithHint(err); !strings.Contains(message, want) || id == "mallory" && strings.Contains(message, "mean") {
 			t.Errorf("%s: %s\nwant %s", id, message, want)

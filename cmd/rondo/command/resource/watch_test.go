@@ -53,9 +53,6 @@ func (n *streamingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		writef(`{"count":%d,"exact":true}`, open)
 	case path == "/v1/conversations/count" && r.URL.Query().Get("team") == "sales,support":
 		writef(`{"count":10000,"exact":false}`)
-	case path == "/v1/offers" && offer == "none": // like an older version
-		w.WriteHeader(http.StatusNotFound)
-		writef(`{"code":"not_found","title":"Not found"}`)
 	case path == "/v1/offers" && r.URL.Query().Get("agent") == "ann":
 		writef(`{"items":[%s],"next_page_token":null}`, offer)
 	case path == "/v1/conversations/c9":
