@@ -85,15 +85,7 @@ func (s *publicSocket) storeWhileAlone(ctx context.Context, b *backend, onStarte
 func (s *publicSocket) setStored(ctx context.Context, isWanted bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if ctx.Err() == nil {
-		s.updateStore(isWanted)
-	}
-}
-
-// updateStore needs s.mu.
-func (s *publicSocket) updateStore(isWanted bool) {
-	isWanted = isWanted && s.store.CanPassOn()
-	if isWanted == s.isStored {
+	if ctx.Err() != nil || isWanted == s.isStored {
 		return
 	}
 	change := s.store.Remove
@@ -111,7 +103,6 @@ func (s *publicSocket) updateStore(isWanted bool) {
 func (s *publicSocket) stopAccepting() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.updateStore(s.isStored) // the program may have just been replaced
 	if s.isStored {
 		s.isPaused.Store(true)
 		_ = s.SetDeadline(time.Now()) // ends a waiting Accept; the socket is open

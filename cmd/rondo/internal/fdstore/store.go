@@ -8,8 +8,6 @@
 package fdstore
 
 import (
-	"bytes"
-	"io/fs"
 	"net"
 	"os"
 	"slices"
@@ -19,8 +17,7 @@ import (
 )
 
 const (
-	socketName    = "public"
-	removeMessage = "FDSTOREREMOVE=1\nFDNAME=" + socketName
+	socketName = "public"
 
 	firstInheritedFD = 3
 
@@ -32,10 +29,6 @@ const (
 type Store struct {
 	notifySocket string
 	inherited    net.Listener // nil once Listen has run
-
-	program        string      // the path that the next process starts from
-	checked        fs.FileInfo // the file that was last seen there
-	isProgramOlder bool
 }
 
 // Open returns nil unless systemd accepts messages from this process. Call it once, before anything that can fail.
@@ -44,8 +37,6 @@ func Open() *Store {
 	if s.notifySocket == "" {
 		return nil
 	}
-	s.program, _ = os.Executable() // after an error, CanPassOn is false
-	s.checked, _ = os.Stat(s.program)
 	at := slices.Index(strings.Split(os.Getenv("LISTEN_FDNAMES"), ":"), socketName)
 	if at >= 0 && os.Getenv("LISTEN_PID") == strconv.Itoa(os.Getpid()) {
 		file := os.NewFile(uintptr(firstInheritedFD+at), socketName)
@@ -83,26 +74,11 @@ func isBoundTo(l net.Listener, address string) bool {
 	return bound.IP.Equal(wanted.IP) || wantsAll && bound.IP.IsUnspecified()
 }
 
-// CanPassOn reports whether the next process can take the socket. After a rollback that keeps the unit, an older program
-// would find its port in use at every start. A program that can take the socket contains the message for that.
-func (s *Store) CanPassOn() bool {
-	current, err := os.Stat(s.program)
-	if err != nil {
-		return false
-	}
-	if s.checked == nil || !os.SameFile(current, s.checked) || current.Size() != s.checked.Size() {
-		content, _ := os.ReadFile(s.program) // an unreadable program counts as older
-		s.isProgramOlder = !bytes.Contains(content, []byte(removeMessage))
-		s.checked = current
-	}
-	return !s.isProgramOlder
-}
-
 // Put stores a copy of l.
 func (s *Store) Put(l *net.TCPListener) error { return s.notify("FDSTORE=1\nFDNAME="+socketName, l) }
 
 // Remove makes systemd close its copy, which it does in the background.
-func (s *Store) Remove() error { return s.notify(removeMessage, nil) }
+func (s *Store) Remove() error { return s.notify("FDSTOREREMOVE=1\nFDNAME="+socketName, nil) }
 
 // AwaitFreePort waits a moment for systemd to close a socket that was removed.
 func AwaitFreePort(address net.Addr) {
