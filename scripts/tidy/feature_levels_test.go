@@ -16,10 +16,11 @@ var featureFiles = []string{"fsm/feature/feature.go", "cmd/rondo/check/verify/fe
 // levelNames are the names, in lower case, of the fields and variables that hold a feature level.
 var levelNames = []string{"featurelevel", "foundedat", "semantics", "minsemantics"}
 
-// upgradeProtocol lists the functions that may compare a level with the first or the highest one.
+// upgradeProtocol lists the functions that may compare a level with the first, the previous release's or the highest one.
 var upgradeProtocol = []string{
 	"fsm.NewEntry", "fsm.RaiseSemantics.Validate",
 	"cluster.isNewCluster", "cluster.leaderTerm.initFeatureLevel",
+	"cluster.findOlderVoters", "cluster.Node.StopUnderOlderLeader",
 }
 
 // checkFeatureLevels reports comparisons of a feature level with a constant. Zero means that there

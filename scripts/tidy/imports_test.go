@@ -49,7 +49,7 @@ var importTable = map[string]importRow{
 	"fsm/input/ruletemplate": {code: []string{"fsm/store", "fsm/casefold"}, tests: []string{"fsm/..."}},
 
 	"cluster": {code: []string{"fsm", "fsm/store", "fsm/collation", "cluster/archive", "cluster/storage",
-		"cluster/wire", "cluster/gossip", "cluster/recovery", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
+		"cluster/wire", "cluster/gossip", "cluster/recovery", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation", "scripts/released"}},
 	"cluster/archive": {code: []string{"fsm/store"}, tests: []string{"fsm"}},
 	"cluster/backup":  {code: []string{"fsm/store", "cluster/archive"}, tests: []string{"fsm/..."}},
 	"cluster/recovery": {code: []string{"fsm", "fsm/store", "cluster/archive", "cluster/storage", "cluster/wire"},
@@ -209,6 +209,7 @@ func checkCheckerIndependence(t *sourceTree) []finding {
 					case !ours || seen[dir] || dir == "httpapi/client": // checked as its own root
 					case dir == atomicFilePackage: // the CLI saves its token with it; no verdict depends on it
 					case dir == shellWordPackage: // it only words advice
+					case dir == sleepPackage: // it only waits
 					case slices.Contains([]string{"fsm", "cluster", "httpapi", "rotation"}, room):
 						found = append(found, t.findingAt(f, spec.Pos(), "%s reaches %s through this import: a checker must not share code with the server, so use the HTTP API and recompute the result", start, dir))
 					default:

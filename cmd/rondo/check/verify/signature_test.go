@@ -213,7 +213,7 @@ func TestRestoreKeepsTheKeyAndShowsLostEvents(t *testing.T) {
 	}
 	a, lines := newAuditor(t, key, beforeBackup, keyless.checkpoint()), keyless.export("0")
 	a.want("without the new key", lines, SignatureInvalid, "another key")
-	a.want("with both keys", lines, SignatureValid, "and extends", "--key", writeTempFile(t, "new.pub", newKey))
+	a.want("with both keys", lines, SignatureValid, "and extends", "--public-key", writeTempFile(t, "new.pub", newKey))
 }
 
 func TestWebhookStartsSigning(t *testing.T) {

@@ -168,7 +168,7 @@ type auditor struct {
 }
 
 func newAuditor(t *testing.T, key string, checkpoints ...string) auditor {
-	a := auditor{t, []string{"--key", writeTempFile(t, "rondo.pub", key+"\n")}}
+	a := auditor{t, []string{"--public-key", writeTempFile(t, "rondo.pub", key+"\n")}}
 	for _, text := range checkpoints {
 		a.args = append(a.args, "--checkpoint", writeTempFile(t, "checkpoint", text))
 	}

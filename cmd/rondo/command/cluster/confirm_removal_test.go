@@ -71,7 +71,8 @@ func TestConfirmRemoval(t *testing.T) {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			removed = removed || r.Method == http.MethodDelete
 			_, _ = w.Write([]byte(`{"id":"n2","items":[{"id":"n1","role":"voter","healthy":true},
-				{"id":"n2","role":"voter","healthy":true,"if_removed":"` + clusterhealth.EffectNoSpare + `"},{"id":"n3","role":"voter","healthy":true}]}`))
+				{"id":"n2","role":"voter","healthy":true,"if_removed":"` + clusterhealth.EffectNoSpare + `"},
+				{"id":"n3","role":"voter","healthy":true}]}`))
 		}))
 		o := &options{servers: []string{s.URL}, timeout: defaultTimeout, format: formatText, canPrompt: func() bool { return c.person }}
 		cmd := o.removeNodeCommand()
