@@ -23,10 +23,11 @@ type escalationTimes struct {
 	earlyMs  map[string]int64           // the start of a step whose time a move did not restart
 	silent   map[store.AgentHandle]bool // the assignees for whom `next` has run
 	nextRuns int                        // that moved the conversation
+	isNamed  bool                       // an `agent` step has moved it since `next` first ran
 }
 
 func (t *escalationTimes) endEpisode() {
-	t.done, t.ranMs, t.earlyMs, t.silent, t.nextRuns = nil, nil, nil, nil, 0
+	t.done, t.ranMs, t.earlyMs, t.silent, t.nextRuns, t.isNamed = nil, nil, nil, nil, 0, false
 }
 
 // settled is the number of entries after which a settings change has taken effect everywhere.
@@ -132,9 +133,10 @@ func (t *offerConversationModel) followMove(steps []fsm.EscalationSettings, isRe
 	t.earlyMs = earlyMs
 }
 
-// checkNextRun checks that `next` makes three moves, and then tells the supervisors.
+// checkNextRun checks that `next` moves until its third move or that of an `agent` step, and then tells the supervisors.
 func (k *offerChecker) checkNextRun(rec store.Record, conversation *offerConversationModel) {
-	if isExhausted := rec.Outcome == store.EscalationExhausted.String(); isExhausted != (conversation.nextRuns == 3) {
+	mustStay := conversation.nextRuns == 3 || conversation.isNamed
+	if isExhausted := rec.Outcome == store.EscalationExhausted.String(); isExhausted != mustStay {
 		k.addViolation("record %s is %s after %d moves of conversation %d", rec.ID, rec.Outcome, conversation.nextRuns, rec.Conversation)
 	}
 	conversation.silent[rec.Agent] = true
@@ -176,6 +178,7 @@ func (k *offerChecker) checkEscalation(rec store.Record, conversation *offerConv
 	}
 	if rec.Outcome == store.EscalationDone.String() && (step.Do == "next" || step.Do == "agent") {
 		conversation.followMove(team.Escalations, isRepeated)
+		conversation.isNamed = conversation.isNamed || step.Do == "agent" && len(conversation.silent) > 0
 	}
 }
 
