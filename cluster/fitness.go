@@ -60,6 +60,8 @@ type voterFitness struct {
 	mayLead     bool     // it is caught up, and is no read replica
 	regionRank  int
 	lastIndex   uint64
+
+	isOlderRelease bool // as leader, it would keep the other nodes from starting; see CheckRollingUpgrade
 }
 
 func (v voterFitness) isConnectedTo(other voterFitness) bool {
@@ -80,6 +82,8 @@ func reportedFitness(r voterStats, state *store.State, commit uint64) voterFitne
 		mayLead:     !member.ReadReplica && r.stats.LastIndex+maxTransferLag >= commit,
 		regionRank:  regionRankOfNode(state, r.peer.id),
 		lastIndex:   r.stats.LastIndex,
+
+		isOlderRelease: r.stats.isOlderRelease(),
 	}
 }
 
@@ -88,16 +92,16 @@ func regionRankOfNode(state *store.State, id string) int {
 	return regionRank(state.Settings.Regions.Names, row.Region)
 }
 
-// bestSuccessor is the one ranking of successors: the least severe faults, then the preferred region, then
-// the longest log. Its callers differ only in the candidates that they admit.
+// bestSuccessor is the one ranking of successors: a supported release, then the least severe faults, then the preferred
+// region, then the longest log. Its callers differ only in the candidates that they admit.
 func bestSuccessor(candidates []voterFitness) (best voterFitness, found bool) {
 	able := slices.DeleteFunc(slices.Clone(candidates), func(v voterFitness) bool { return !v.mayLead })
 	if len(able) == 0 {
 		return voterFitness{}, false
 	}
 	return slices.MinFunc(able, func(a, b voterFitness) int {
-		return cmp.Or(cmp.Compare(a.faults, b.faults), cmp.Compare(a.regionRank, b.regionRank),
-			cmp.Compare(b.lastIndex, a.lastIndex), cmp.Compare(a.id, b.id))
+		return cmp.Or(compareTrueFirst(!a.isOlderRelease, !b.isOlderRelease), cmp.Compare(a.faults, b.faults),
+			cmp.Compare(a.regionRank, b.regionRank), cmp.Compare(b.lastIndex, a.lastIndex), cmp.Compare(a.id, b.id))
 	}), true
 }
 

@@ -49,11 +49,14 @@ func (o *statusReporter) keyLimitCheck() Check {
 	return c
 }
 
-// pendingPromotionCheck fails on the leader while a node waits to be added or promoted. Until then the
+// pendingPromotionCheck fails on the leader while a node waits to be added, promoted or upgraded. Until then the
 // cluster tolerates fewer failures than its number of nodes suggests.
 func (p *autopilot) pendingPromotionCheck() Check {
 	if !p.members.isLeader() {
 		return Check{votersCheck, true, "checked by the leader"}
+	}
+	if older := filterServers(p.members.health.lastPoll(), func(s serverStatus) bool { return s.isOlderRelease }); len(older) > 0 {
+		return olderReleaseCheck(older[0].id)
 	}
 	servers, nodes := p.members.replica.servers(), p.members.replica.machine.Latest().Nodes
 	if len(p.listDuePromotions()) > 0 {

@@ -170,7 +170,8 @@ func (h *leadershipTransfer) pickSuccessor(ctx context.Context, isSuitable func(
 			candidates = append(candidates, h.fitnessOf(report, last))
 		}
 		best, found := bestSuccessor(candidates)
-		if found && best.faults == 0 && best.lastIndex >= last && !h.hasBetterRegion(awaited, best.regionRank) {
+		isFit := found && best.faults == 0 && !best.isOlderRelease
+		if isFit && best.lastIndex >= last && !h.hasBetterRegion(awaited, best.regionRank) {
 			break
 		}
 	}

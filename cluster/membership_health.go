@@ -91,6 +91,7 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 		if responses[i] != nil {
 			list[i].lastIndex = responses[i].LastIndex
 			list[i].maxVoters = responses[i].Member.MaxVoters
+			list[i].isOlderRelease = responses[i].isOlderRelease()
 		}
 		fresh[string(s.ID)] = line
 	}

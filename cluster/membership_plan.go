@@ -27,6 +27,8 @@ type serverStatus struct {
 	maxVoters   int               // the limit that it agrees to shrink to; 0: none, or unknown
 	cannotReach []string          // see listFailedLinks
 
+	isOlderRelease bool // it responded to this poll, with a release before the previous one
+
 	isLongCut     bool // it has been cut from a voter for MembershipPolicy.DeadVoterAfter
 	dead          bool // unhealthy for that long, or see markCutVotersDead
 	outages       int  // how often it died as a voter; reset by a switchover and after outageMemory

@@ -28,6 +28,15 @@ const (
 	previousFeatureLevel = 16
 )
 
+// isOlderRelease reports whether the node runs a release before the previous one.
+func (s Stats) isOlderRelease() bool { return s.Member.FeatureLevel < previousFeatureLevel }
+
+// olderReleaseCheck names a running node that was left out of a full stop. While it leads, no other node can restart.
+func olderReleaseCheck(id string) Check {
+	return Check{votersCheck, false, fmt.Sprintf("node %s runs a version before %s, which cannot run beside this one: "+
+		"install the new version there, and restart it (/manual/upgrade#upgrade-with-a-full-stop)", id, previousVersion)}
+}
+
 // olderVoters describes the running voters whose release is older than the previous one.
 type olderVoters struct {
 	example   Stats
@@ -58,7 +67,7 @@ func findOlderVoters(ctx context.Context, pool FrameSender, self raft.ServerID, 
 	var found olderVoters
 	for i, stats := range responses {
 		isMember := stats.NodeID == string(servers[i].ID) && stats.ClusterID == clusterID
-		if isMember && stats.Member.FeatureLevel < previousFeatureLevel {
+		if isMember && stats.isOlderRelease() {
 			older++
 			found.example = stats
 			found.hasLeader = found.hasLeader || stats.Leader

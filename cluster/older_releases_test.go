@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
@@ -59,6 +60,22 @@ func TestOnlyRunningOlderVotersOfThisClusterCount(t *testing.T) {
 		got := findOlderVoters(t.Context(), statsByAddress{stats: c.stats}, "n1", "ours", servers)
 		if got.hasLeader != c.hasLeader || got.areQuorum != c.areQuorum {
 			t.Errorf("%s: got leader %t and quorum %t, want %t and %t", name, got.hasLeader, got.areQuorum, c.hasLeader, c.areQuorum)
+		}
+	}
+}
+
+func TestOlderReleaseIsTheLastChoiceAsLeader(t *testing.T) {
+	voter := func(id string, level uint32, lastIndex uint64) voterFitness {
+		stats := Stats{LastIndex: lastIndex, Member: memberStats{FeatureLevel: level}}
+		return reportedFitness(voterStats{peer: peer{id: id}, stats: stats}, store.NewState(), 10)
+	}
+	older := voter("older", previousFeatureLevel-1, 10)
+	for want, other := range map[string]voterFitness{
+		"previous": voter("previous", previousFeatureLevel, 9),
+		"older":    voter("older too", previousFeatureLevel-1, 9),
+	} {
+		if got, _ := bestSuccessor([]voterFitness{older, other}); got.id != want {
+			t.Errorf("beside %s, the successor is %s, want %s", other.id, got.id, want)
 		}
 	}
 }

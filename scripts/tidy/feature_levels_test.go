@@ -20,7 +20,7 @@ var levelNames = []string{"featurelevel", "foundedat", "semantics", "minsemantic
 var upgradeProtocol = []string{
 	"fsm.NewEntry", "fsm.RaiseSemantics.Validate",
 	"cluster.isNewCluster", "cluster.leaderTerm.initFeatureLevel",
-	"cluster.findOlderVoters", "cluster.Node.StopUnderOlderLeader",
+	"cluster.Stats.isOlderRelease", "cluster.Node.StopUnderOlderLeader",
 }
 
 // checkFeatureLevels reports comparisons of a feature level with a constant. Zero means that there

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -76,6 +77,14 @@ func TestNodeStopsOnlyIfOlderNodesCanContinue(t *testing.T) {
 
 	all[1].useBinary("")
 	startAll(t, all, 0, 1, 2) // the last node was left out of the upgrade
+	transferLeadership(t, all, 0)
+	eventually(t, "the status names the older node", func() error {
+		p := startProcess(t, "rondo cluster status", nil, rondoBinary, "cluster", "status", "--check", "--server", all[0].url)
+		if code := p.wait(t, timeout); code == 0 || !strings.Contains(p.stdout.String(), all[2].id+" runs a version before") {
+			return fmt.Errorf("exit code %d: %s", code, p.stdout.String())
+		}
+		return nil
+	})
 	transferLeadership(t, all, 2)
 	writer := startLoadWriter(t, clientsOf(all), "w.", writerPause)
 	writer.awaitMoreAcks(t, 200) // the nodes check their leader every second
