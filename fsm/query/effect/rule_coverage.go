@@ -2,9 +2,44 @@ package effect
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
+
+// ListOverridable returns, in id order, the only teams and inboxes that can have a finding that is OverriddenBy a rule.
+//
+// Invariant: a rule causes findings only for the teams to which it assigns, and for the inboxes that its trigger covers. For an inbox,
+// it must run on new conversations without a condition, or wait for a reply.
+func ListOverridable(s *store.State, id store.RuleID) (teams []store.Team, inboxes []store.Inbox) {
+	rule, _ := s.Rules.ByID(id)
+	if rule.Live == nil {
+		return nil, nil
+	}
+	var assigned []store.TeamID
+	for _, instruction := range store.NewRuleProgram(rule.Live.Steps) {
+		if step := instruction.Step.Assign; step != nil {
+			assigned = append(assigned, step.Team)
+		}
+	}
+	slices.Sort(assigned)
+	for _, teamID := range slices.Compact(assigned) {
+		if team, exists := s.Teams.ByID(teamID); exists {
+			teams = append(teams, team)
+		}
+	}
+	on := rule.Live.On
+	takesAll := on.On == store.OnOpened && rule.Live.When == nil
+	if !takesAll && on.On != store.OnNoReply {
+		return teams, nil
+	}
+	for inbox := range s.Inboxes.AscendByID("") {
+		if on.Inbox == "" || on.Inbox == inbox.ID {
+			inboxes = append(inboxes, inbox)
+		}
+	}
+	return teams, inboxes
+}
 
 // findUnconditionalRule returns the first matching published rule that runs for new conversations without a condition.
 func (s subject) findUnconditionalRule(matches func(*store.RuleBody) bool) (store.RuleID, bool) {

@@ -146,6 +146,9 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 			continue
 		}
 		inboxes++
+		if served && len(other.People.Members)+len(other.People.Excluded) == 0 { // it has no list that could bar anyone
+			continue
+		}
 		if j.anybodyMayTake(at, step, other, team) {
 			served = true
 		} else if other.People.Members, other.People.Excluded = nil, nil; j.anybodyMayTake(at, step, other, team) {

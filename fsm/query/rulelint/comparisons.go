@@ -124,7 +124,7 @@ func checkFreeMailDomains(j *linter) {
 // checkFieldsAreFilled finds comparisons with a field that has no value where the rule runs.
 func checkFieldsAreFilled(j *linter) {
 	on := j.body.On
-	previews := on.On == store.OnFormSubmitted || j.keepsText() // a form needs none
+	lacksText := readsPreviews(j.body) && on.On != store.OnFormSubmitted && !j.keepsText() // a form needs no previews
 	severity := Error
 	if rule := j.state.Rules.Find(j.handle); rule != nil && rule.Live != nil && readsPreviews(*rule.Live) {
 		severity = Warning // the rule must stay editable
@@ -132,7 +132,7 @@ func checkFieldsAreFilled(j *linter) {
 	j.eachCondition(func(c *store.Condition, pointer string) {
 		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
 			switch readsPreview := c.HasField(store.ConditionField.ReadsPreview); {
-			case readsPreview && !previews:
+			case readsPreview && lacksText:
 				j.addFinding(severity, PreviewsOff, pointer, "%s is always empty for messages, because previews are off: "+
 					"turn them on in the inbox, or use the trigger form_submitted for forms", c.Field)
 			case c.Field == "form" && on.On != store.OnFormSubmitted && on.On != store.OnRule:

@@ -50,9 +50,10 @@ func (j *linter) listTakenInboxes() (taken []store.Inbox) {
 	if isNarrowed || catchAll == nil || catchAll.Nobody {
 		return nil
 	}
+	rivals := j.listPossibleShadows()
 	hasOtherInbox := false
 	for inbox := range j.state.Inboxes.AscendByID("") {
-		if j.env.Inboxes.Has(inbox.Handle) && j.reachesInbox(inbox) && !j.assignsWithinTeam(catchAll, inbox.Team) {
+		if j.env.Inboxes.Has(inbox.Handle) && j.reachesInbox(inbox, rivals) && !j.assignsWithinTeam(catchAll, inbox.Team) {
 			taken = append(taken, inbox)
 		} else {
 			hasOtherInbox = true
@@ -72,7 +73,7 @@ func (j *linter) assignsWithinTeam(step *store.AssignStep, team store.TeamHandle
 }
 
 // reachesInbox reports whether the rule runs on all conversations of an inbox, or on all of those that a shift leaves behind.
-func (j *linter) reachesInbox(inbox store.Inbox) bool {
+func (j *linter) reachesInbox(inbox store.Inbox, rivals []*store.RuleBody) bool {
 	switch on := j.body.On; {
 	case on.On == store.OnShiftEnded:
 		return j.hasMemberOnShifts(inbox.Team)
@@ -81,12 +82,19 @@ func (j *linter) reachesInbox(inbox store.Inbox) bool {
 	}
 	inInbox := j.body
 	inInbox.On.Inbox = inbox.ID
-	for other := range j.state.Rules.PublishedIn(inInbox.On.On, store.RuleScope{Inbox: inbox.ID}) {
-		if other.ID != j.id && j.comesAfter(other) && shadows(*other.Live, inInbox) {
-			return false
+	return !slices.ContainsFunc(rivals, func(rival *store.RuleBody) bool { return shadows(*rival, inInbox) })
+}
+
+// listPossibleShadows returns the earlier rules that can shadow this one in some inbox. One that ignores inboxes does so in all or none.
+func (j *linter) listPossibleShadows() (rivals []*store.RuleBody) {
+	for other := range j.state.Rules.PublishedFor(j.body.On.On) {
+		body := other.Live
+		dependsOnInbox := body.On.Inbox != "" || body.When != nil && mayRestrictInboxes(*body.When)
+		if other.ID != j.id && j.comesAfter(other) && (dependsOnInbox || shadows(*body, j.body)) {
+			rivals = append(rivals, body)
 		}
 	}
-	return true
+	return rivals
 }
 
 func (j *linter) comesAfter(other store.Rule) bool {

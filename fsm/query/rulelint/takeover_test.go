@@ -95,3 +95,20 @@ func TestContradictionsRespectReadings(t *testing.T) {
 		l.wantCode(ruleWithCondition(`{"all":[`+start+c.first+`},`+start+c.second+`}]}`), NeverTrue, c.want)
 	}
 }
+
+func TestTakeoverComparesOnlyRulesThatCanShadow(t *testing.T) {
+	toVIP := `"steps":[` + assignStepJSON("vip") + `]}`
+	for earlier, shadowsMail := range map[string]bool{
+		`{"on":{"on":"conversation_opened"},`: true,
+		`{"on":{"on":"conversation_opened"},"when":{"not":{"field":"conversation.inbox","op":"is","value":"wa"}},`: true,
+		`{"on":{"on":"conversation_opened"},"when":{"field":"contact.tags","op":"has","value":"vip"},`:             false,
+	} {
+		l := newFixture(t)
+		l.publish("earlier", earlier+toVIP)
+		l.wantCode(onOpenedRule(assignStepJSON("sales")), TakesOverInbox, !shadowsMail)
+		j := &linter{state: l.state, body: parseBody(t, onOpenedRule(assignStepJSON("sales")))}
+		if got := len(j.listPossibleShadows()) > 0; got != shadowsMail {
+			t.Errorf("%s: compared with each inbox: got %t, want %t", earlier, got, shadowsMail)
+		}
+	}
+}

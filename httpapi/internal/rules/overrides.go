@@ -20,12 +20,13 @@ func warnOfOverriddenSettings(v *store.State, by fsm.Caller, rule store.RuleID, 
 			}
 		}
 	}
-	for team := range v.Teams.AscendByID("") {
+	teams, inboxes := effect.ListOverridable(v, rule)
+	for _, team := range teams {
 		if !by.HidesTeam(v, team.Handle) {
 			addFindings("team", string(team.ID), effect.CheckTeam(v, team))
 		}
 	}
-	for inbox := range v.Inboxes.AscendByID("") {
+	for _, inbox := range inboxes {
 		if !by.SeesInbox(v, inbox) {
 			continue
 		}
