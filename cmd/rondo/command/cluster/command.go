@@ -203,7 +203,7 @@ func (o *options) withClient(ctx context.Context, f func(context.Context, *clien
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	defer cli.StartProgressNotice(os.Stderr, "no response yet from", o.serverAddresses(), o.timeout)()
+	defer cli.StartProgressNotice(os.Stderr, "no response yet from", o.serverAddresses(), o.timeout).Stop()
 	return f(ctx, c)
 }
 

@@ -16,11 +16,16 @@ const preferencesPath = "/preferences"
 // The defaults of the other channels depend on the notifiers.
 var defaultChannels = cli.Doc{"list": true, "stream": true, "webhook": true}
 
-// withPreferences adds an agent's notification preferences to their view.
-func withPreferences(ctx context.Context, c *client.Client, agent Resource, view cli.Doc) (cli.Doc, error) {
+func (p *Plan) comparesPreferences(resource Resource) bool {
+	_, areStated := cli.Get(resource.Doc, catalog.Notifications)
+	return areStated || resource.Kind == catalog.Agent && p.mode.isExact && !p.isDryRun
+}
+
+// fetchPreferences returns an agent's notification preferences, for merging into their view.
+func fetchPreferences(ctx context.Context, c *client.Client, agent Resource) (cli.Doc, error) {
 	var preferences cli.Doc
 	_, err := c.Do(ctx, http.MethodGet, agent.path()+preferencesPath, nil, &preferences)
-	return catalog.Merge(view, cli.Doc{catalog.Notifications: withoutDefaultChannels(catalog.OwnPreferences(preferences))}), err
+	return cli.Doc{catalog.Notifications: withoutDefaultChannels(catalog.OwnPreferences(preferences))}, err
 }
 
 // withoutDefaultChannels returns the preferences that differ from the defaults, or nil. It keeps invalid values for the cluster to reject.

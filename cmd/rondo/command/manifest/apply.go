@@ -29,6 +29,7 @@ func (p *Plan) Apply(ctx context.Context, c *client.Client, conversations string
 		}
 		index = max(index, sender.index)
 		onStep(p.Steps[i], sender.response)
+		cli.ReportProgress(ctx, "%d of %d changes sent so far", i+1, len(p.Steps))
 		if err := p.replanAgents(ctx, c, i); err != nil {
 			return index, fmt.Errorf("compare the restored agents: %w", err)
 		}

@@ -26,8 +26,16 @@ func asCalendarView(response cli.Doc) (cli.Doc, error) {
 
 func listCalendars(ctx context.Context, c *client.Client) (views []cli.Doc, err error) {
 	teams, err := ListAll(ctx, c, catalog.Team)
+	var calendars []reference
 	for _, team := range teams {
-		view, err := fetchView(ctx, c, Resource{Kind: catalog.Calendar, ID: cli.FormatValue(team["id"])})
+		calendars = append(calendars, reference{catalog.Calendar, cli.FormatValue(team["id"])})
+	}
+	read := responses{}
+	if err := read.readViews(ctx, c, calendars); err != nil {
+		return nil, err
+	}
+	for _, calendar := range calendars {
+		view, err := read.get(calendar)
 		if err == nil {
 			views = append(views, view)
 		} else if !client.IsNotFound(err) {

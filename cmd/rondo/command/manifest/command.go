@@ -167,6 +167,7 @@ func Run(cmd *cobra.Command, o *cli.Options, files Files, mode ApplyOptions) err
 			return plan.dryRun(ctx, c, out, mode.Conversations)
 		}
 		if mode.asksBeforeDeleting {
+			cli.PauseProgress(ctx)
 			if err := plan.confirmDeletions(cmd); err != nil {
 				return err
 			}

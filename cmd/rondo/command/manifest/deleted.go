@@ -36,13 +36,18 @@ func findDeleted(ctx context.Context, c *client.Client, exported []Resource) (cl
 			named = append(named, listReferences(resource.Kind, resource.Doc)...)
 		}
 	}
+	named = slices.DeleteFunc(named, func(ref reference) bool {
+		isNeedless := isChecked[ref] || ref.id == ""
+		isChecked[ref] = true
+		return isNeedless
+	})
+	views := responses{}
+	if err := views.readViews(ctx, c, named); err != nil {
+		return nil, err
+	}
 	section := cli.Doc{}
 	for _, ref := range named {
-		if isChecked[ref] || ref.id == "" {
-			continue
-		}
-		isChecked[ref] = true
-		_, err := fetchView(ctx, c, ref.resource())
+		_, err := views.get(ref)
 		if isNotFound(err) {
 			ids, _ := section[ref.kind.Plural].([]any)
 			section[ref.kind.Plural] = append(ids, ref.id)

@@ -9,5 +9,5 @@
 // Start with parse.go (files), then plan.go (the diff), apply.go (applying it), show.go,
 // command.go and export.go. Before the diff, omitted.go and rule_order.go add what --exact changes,
 // and leavers.go and revoked_access.go take back what would restore access. interference.go has
-// the steps that affect each other.
+// the steps that affect each other, and responses.go reads many resources at once.
 package manifest

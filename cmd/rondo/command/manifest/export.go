@@ -129,6 +129,7 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 		}
 		section := &yaml.Node{Kind: yaml.MappingNode}
 		noteIncomplete := sync.OnceFunc(func() { note("personal settings of " + n.Plural + " omitted: permission denied") })
+		var listed []Resource
 		for _, view := range views {
 			fits, err := path.Match(wanted.Match, cli.FormatValue(view["id"]))
 			if err != nil {
@@ -137,15 +138,21 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 			if !fits || n == catalog.Contact && view["known"] == false || isPersonalView(n, view) {
 				continue
 			}
-			resource := Resource{Kind: n, ID: cli.FormatValue(view["id"]), Doc: view}
-			resource.Doc, err = completeForExport(ctx, c, resource)
+			listed = append(listed, Resource{Kind: n, ID: cli.FormatValue(view["id"]), Doc: view})
+		}
+		completed := responses{}
+		if err := completed.readEach(ctx, c, listed, completeForExport); err != nil {
+			return nil, err
+		}
+		for _, resource := range listed {
+			resource.Doc, err = completed.get(resource.reference())
 			if isForbidden(err) {
 				noteIncomplete()
 			} else if err != nil {
 				return nil, fmt.Errorf("read %s: %w", resource.label(), err)
 			}
 			exported = append(exported, resource)
-			section.Content = append(section.Content, cli.YAMLScalar(view["id"]), fieldsToYAML(n, resource.Doc))
+			section.Content = append(section.Content, cli.YAMLScalar(resource.ID), fieldsToYAML(n, resource.Doc))
 		}
 		root.Content = append(root.Content, cli.YAMLScalar(n.Plural), section)
 	}
@@ -161,6 +168,7 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 		key.HeadComment = "These were deleted, but settings above still name them."
 		root.Content = append(root.Content, key, fieldsToYAML(deletedSection, deleted))
 	}
+	cli.PauseProgress(ctx)
 	addSecretsNote(root)
 	return cli.EncodeYAML(root)
 }
@@ -184,7 +192,8 @@ func isUnusedSection(n *catalog.Resource, view cli.Doc) bool {
 func completeForExport(ctx context.Context, c *client.Client, listed Resource) (cli.Doc, error) {
 	switch listed.Kind {
 	case catalog.Agent:
-		return withPreferences(ctx, c, listed, listed.Doc)
+		preferences, err := fetchPreferences(ctx, c, listed)
+		return catalog.Merge(listed.Doc, preferences), err
 	case catalog.Rule:
 		return completeRule(ctx, c, listed)
 	default:
@@ -216,8 +225,9 @@ func listOrGetSingleton(ctx context.Context, c *client.Client, n *catalog.Resour
 // fieldsToYAML encodes a resource's non-empty fields in the order of n.Fields.
 func fieldsToYAML(n *catalog.Resource, view cli.Doc) *yaml.Node {
 	node := &yaml.Node{Kind: yaml.MappingNode}
+	writable := n.WritableFields(view)
 	for _, f := range n.Fields {
-		value, ok := cli.Get(n.WritableFields(view), f.Pointer)
+		value, ok := cli.Get(writable, f.Pointer)
 		if f.SeparateRequest {
 			value, ok = cli.Get(view, f.Pointer)
 		}

@@ -3,6 +3,7 @@ package manifest
 import (
 	"cmp"
 	"context"
+	"math"
 	"net/url"
 	"slices"
 
@@ -24,7 +25,7 @@ func sortNamesakesByCreation(ctx context.Context, c *client.Client, agents []cli
 	if len(indexesByName) == len(agents) {
 		return nil
 	}
-	byName, err := listAllPages(ctx, c, catalog.Agent, url.Values{"sort": {"name"}}) // ties are in the order of creation
+	byName, err := listPages(ctx, c, catalog.Agent, url.Values{"sort": {"name"}}, math.MaxInt) // ties are in the order of creation
 	if err != nil {
 		return err
 	}

@@ -149,17 +149,15 @@ func (p *Plan) replanAgents(ctx context.Context, c *client.Client, i int) error 
 		return nil
 	}
 	p.restoresAgent = false
-	again := &Plan{mode: p.mode, isAbsent: p.isAbsent, isNeeded: p.isNeeded, isDryRun: p.isDryRun}
-	for _, resource := range p.resources {
-		if resource.Kind != catalog.Agent {
-			continue
-		}
+	again := &Plan{mode: p.mode, isAbsent: p.isAbsent, isNeeded: p.isNeeded, isDryRun: p.isDryRun, views: responses{}}
+	agents := slices.DeleteFunc(slices.Clone(p.resources), func(resource Resource) bool { return resource.Kind != catalog.Agent })
+	for _, resource := range agents {
 		if p.isDryRun { // which cannot read preferences
 			delete(resource.Doc, "notifications")
 		}
-		if err := again.planResource(ctx, c, resource); err != nil {
-			return err
-		}
+	}
+	if err := again.planResources(ctx, c, agents); err != nil {
+		return err
 	}
 	p.Steps = slices.Insert(p.Steps, i+1, again.Steps...)
 	return nil

@@ -28,28 +28,21 @@ var assignmentTarget = []string{"/assignment/mode", "/assignment/team", "/assign
 // findAbsent marks the deleted agents whom the files' settings name. An exact plan also marks the section deleted, because
 // an earlier export can have a setting that the cluster would no longer accept.
 func (p *Plan) findAbsent(ctx context.Context, c *client.Client) error {
-	isUnknown := map[reference]bool{}
+	var mentioned []reference
 	for _, resource := range p.resources {
 		for _, ref := range listMentions(resource.Kind, resource.Doc) {
 			mayHaveLeft := ref.kind == catalog.Agent && p.mode.isFromFiles
 			if mayHaveLeft || p.mode.isExact && slices.Contains(p.deleted, ref) {
-				isUnknown[ref] = true
+				mentioned = append(mentioned, ref)
 			}
 		}
 	}
-	if len(isUnknown) == 0 {
-		return nil
-	}
-	agents, err := ListAll(ctx, c, catalog.Agent)
-	if err != nil && !isForbidden(err) {
+	if err := p.views.readViews(ctx, c, mentioned); err != nil {
 		return err
 	}
-	for _, agent := range agents {
-		delete(isUnknown, reference{catalog.Agent, cli.FormatValue(agent["id"])})
-	}
-	for ref := range isUnknown {
-		_, err := fetchView(ctx, c, ref.resource())
-		if problem, rejected := errors.AsType[*client.Problem](err); err != nil && (!rejected || problem.Status > http.StatusNotFound) {
+	for _, ref := range mentioned {
+		_, err := p.views.get(ref)
+		if problem, rejected := errors.AsType[*client.Problem](err); rejected && problem.Status > http.StatusNotFound {
 			return err // the step that names an invalid or unknown id reports it
 		}
 		p.isAbsent[ref] = isMarkedDeleted(err)

@@ -2,9 +2,9 @@ package manifest
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -77,7 +77,8 @@ type Plan struct {
 	omitted     []string           // the settings that an exact plan would reset
 	wantedOrder []string           // the listed rules, if only an exact plan would put them in this order
 
-	restoresAgent bool // see replanAgents
+	restoresAgent      bool // see replanAgents
+	views, preferences responses
 }
 
 // BuildPlan reads the resources in files from the cluster and returns a plan. It changes nothing.
@@ -89,7 +90,7 @@ func BuildPlan(ctx context.Context, c *client.Client, files Files) (*Plan, error
 func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOptions) (*Plan, error) {
 	plan := &Plan{
 		Steps: []Step{}, Notes: []string{}, resources: files.Resources, deleted: files.deleted,
-		mode: mode, isAbsent: map[reference]bool{}, isNeeded: map[reference]bool{},
+		mode: mode, isAbsent: map[reference]bool{}, isNeeded: map[reference]bool{}, views: responses{},
 	}
 	if err := plan.findAbsent(ctx, c); err != nil {
 		return nil, fmt.Errorf("find deleted agents: %w", err)
@@ -110,10 +111,8 @@ func buildPlan(ctx context.Context, c *client.Client, files Files, mode ApplyOpt
 		if err != nil {
 			return nil, err
 		}
-		for _, resource := range resources {
-			if err := plan.planResource(ctx, c, resource); err != nil {
-				return nil, fmt.Errorf("%s (%s): %w", resource.label(), resource.Where, err)
-			}
+		if err := plan.planResources(ctx, c, resources); err != nil {
+			return nil, err
 		}
 	}
 	if len(plan.problems) > 0 {
@@ -182,15 +181,19 @@ func fetchView(ctx context.Context, c *client.Client, resource Resource) (cli.Do
 	if resource.Kind.SingletonField != "" {
 		path = resource.Kind.ReadPath()
 	}
-	var raw []byte
-	if _, err := c.Do(ctx, http.MethodGet, path, nil, &raw); err != nil {
-		return nil, err
-	}
-	view, err := cli.DecodeDoc(raw)
+	view, err := fetchDoc(ctx, c, path)
 	if err == nil && resource.Kind == catalog.Calendar {
 		return asCalendarView(view)
 	}
 	return view, err
+}
+
+func fetchDoc(ctx context.Context, c *client.Client, path string) (cli.Doc, error) {
+	var raw []byte
+	if _, err := c.Do(ctx, http.MethodGet, path, nil, &raw); err != nil {
+		return nil, err
+	}
+	return cli.DecodeDoc(raw)
 }
 
 func isNotFound(err error) bool { return client.IsNotFound(err) && client.CodeOf(err) != "no_route" }
@@ -200,11 +203,38 @@ func isForbidden(err error) bool {
 	return rejected && problem.Status == http.StatusForbidden
 }
 
+// planResources plans resources of one kind.
+func (p *Plan) planResources(ctx context.Context, c *client.Client, resources []Resource) error {
+	var refs []reference
+	for _, resource := range resources {
+		if !resource.New {
+			refs = append(refs, resource.reference())
+		}
+	}
+	if err := p.views.readViews(ctx, c, refs); err != nil {
+		return err
+	}
+	p.preferences = responses{}
+	needsNone := func(resource Resource) bool {
+		return !p.comparesPreferences(resource) || p.views[resource.reference()].view == nil
+	}
+	if err := p.preferences.readEach(ctx, c, slices.DeleteFunc(slices.Clone(resources), needsNone), fetchPreferences); err != nil {
+		return err
+	}
+	for i, resource := range resources {
+		if err := p.planResource(ctx, c, resource); err != nil {
+			return fmt.Errorf("%s (%s): %w", resource.label(), resource.Where, err)
+		}
+		cli.ReportProgress(ctx, "%d of %d %s compared so far", i+1, len(resources), resource.Kind.Plural)
+	}
+	return nil
+}
+
 func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Resource) error {
 	if resource.New {
 		return p.planCreate(resource)
 	}
-	stored, err := fetchView(ctx, c, resource)
+	stored, err := p.views.get(resource.reference())
 	if isNotFound(err) {
 		return p.planMissing(ctx, c, resource, isMarkedDeleted(err))
 	}
@@ -274,7 +304,7 @@ func (p *Plan) planMissing(ctx context.Context, c *client.Client, resource Resou
 // adaptToCluster adds what an exact plan resets to an existing resource, and takes back what must be kept. It returns the view to
 // compare the result with.
 func (p *Plan) adaptToCluster(ctx context.Context, c *client.Client, resource Resource, stored cli.Doc) (cli.Doc, error) {
-	view, err := p.stateToCompare(ctx, c, resource, stored)
+	view, err := p.stateToCompare(resource, stored)
 	if err != nil || resource.UpdateOnly {
 		return view, err
 	}
@@ -287,15 +317,14 @@ func (p *Plan) adaptToCluster(ctx context.Context, c *client.Client, resource Re
 }
 
 // stateToCompare returns a resource's view in the form in which the file describes it.
-func (p *Plan) stateToCompare(ctx context.Context, c *client.Client, resource Resource, view cli.Doc) (cli.Doc, error) {
-	_, hasPreferences := cli.Get(resource.Doc, catalog.Notifications)
+func (p *Plan) stateToCompare(resource Resource, view cli.Doc) (cli.Doc, error) {
 	switch {
-	case hasPreferences || resource.Kind == catalog.Agent && p.mode.isExact && !p.isDryRun:
-		complete, err := withPreferences(ctx, c, resource, view)
-		if isForbidden(err) && !hasPreferences {
+	case p.comparesPreferences(resource):
+		preferences, err := p.preferences.get(resource.reference())
+		if _, areStated := cli.Get(resource.Doc, catalog.Notifications); isForbidden(err) && !areStated {
 			return view, nil // this caller's exports omit them too
 		}
-		return complete, err
+		return catalog.Merge(view, preferences), err
 	case resource.Kind == catalog.Rule:
 		return withPublishedVersion(resource.Doc, view), nil
 	case resource.Kind == catalog.Connector:
@@ -459,30 +488,27 @@ func ListAll(ctx context.Context, c *client.Client, n *catalog.Resource) ([]cli.
 	if n == catalog.Calendar {
 		return listCalendars(ctx, c)
 	}
-	return listAllPages(ctx, c, n, url.Values{})
+	return listPages(ctx, c, n, url.Values{}, math.MaxInt)
 }
 
-func listAllPages(ctx context.Context, c *client.Client, n *catalog.Resource, query url.Values) ([]cli.Doc, error) {
+func listPages(ctx context.Context, c *client.Client, n *catalog.Resource, query url.Values, maxPages int) ([]cli.Doc, error) {
 	var all []cli.Doc
 	query.Set("limit", "200")
-	for {
-		var page struct {
-			Items         []json.RawMessage `json:"items"`
-			NextPageToken string            `json:"next_page_token"`
-		}
-		if _, err := c.Do(ctx, http.MethodGet, n.Path()+"?"+query.Encode(), nil, &page); err != nil {
+	for pages := 1; ; pages++ {
+		page, err := fetchDoc(ctx, c, n.Path()+"?"+query.Encode())
+		if err != nil {
 			return nil, err
 		}
-		for _, item := range page.Items {
-			doc, err := cli.DecodeDoc(item)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, doc)
+		items, _ := page["items"].([]any)
+		for _, item := range items {
+			view, _ := item.(cli.Doc)
+			all = append(all, view)
 		}
-		if page.NextPageToken == "" {
+		token, _ := page["next_page_token"].(string)
+		cli.ReportProgress(ctx, "%d %s listed so far", len(all), n.Plural)
+		if token == "" || pages == maxPages {
 			return all, nil
 		}
-		query.Set("page_token", page.NextPageToken)
+		query.Set("page_token", token)
 	}
 }

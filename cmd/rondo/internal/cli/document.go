@@ -79,7 +79,7 @@ func Set(doc Doc, pointer string, value any) {
 }
 
 func unescapePointerToken(name string) string {
-	return strings.NewReplacer("~1", "/", "~0", "~").Replace(name)
+	return strings.ReplaceAll(strings.ReplaceAll(name, "~1", "/"), "~0", "~")
 }
 
 // FormatValue formats a value for a table cell: lists are comma-separated, members are shown by id, and

@@ -267,3 +267,9 @@ func installUsageErrors(cmd *cobra.Command) {
 		}
 	}
 }
+
+// IsRejection reports whether err is the cluster's final response to a request, which therefore had no effect.
+func IsRejection(err error) bool {
+	problem, isProblem := errors.AsType[*client.Problem](err)
+	return isProblem && problem.Outcome != "unknown" && !errors.As(err, new(*client.UnansweredError))
+}

@@ -138,7 +138,8 @@ func (o *Options) WithClient(ctx context.Context, f func(context.Context, *clien
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
-	defer o.startProgressNotice(os.Stderr, o.Timeout)()
+	ctx, stop := o.startProgress(ctx, os.Stderr)
+	defer stop()
 	return f(ctx, c)
 }
 
@@ -149,22 +150,24 @@ const ConnectTimeout = 5 * time.Second
 // progressDelay is how long a command waits before printing a progress message.
 const progressDelay = 2 * time.Second
 
-// startProgressNotice prints a progress message if the command is slow, unless stop is called first.
-func (o *Options) startProgressNotice(out io.Writer, timeout time.Duration) (stop func()) {
+// startProgress prints progress messages if the command is slow, until stop is called.
+func (o *Options) startProgress(ctx context.Context, out io.Writer) (_ context.Context, stop func() bool) {
 	message := "waiting for a response from"
 	if o.Wait {
 		message = "waiting for completion on"
 	}
-	return StartProgressNotice(out, message, o.Addresses(), timeout)
+	p := &progress{out: out, waiting: StartProgressNotice(out, message, o.Addresses(), o.Timeout)}
+	p.counts.Interval = progressDelay
+	p.counts.Do(func() {}) // so that a quick command prints no count
+	return context.WithValue(ctx, progressKey{}, p), p.waiting.Stop
 }
 
 // StartProgressNotice prints, after a short delay, which servers the command is waiting for and its
-// timeout. Calling stop cancels the message.
-func StartProgressNotice(out io.Writer, message string, servers []string, timeout time.Duration) (stop func()) {
-	timer := time.AfterFunc(progressDelay, func() {
+// timeout. Stopping the timer cancels the message.
+func StartProgressNotice(out io.Writer, message string, servers []string, timeout time.Duration) *time.Timer {
+	return time.AfterFunc(progressDelay, func() {
 		fmt.Fprintf(out, "%s %s (--timeout %s); press Ctrl-C to cancel\n", message, strings.Join(servers, ", "), timeout)
 	})
-	return func() { timer.Stop() }
 }
 
 // Client returns a client for a long-running command. The caller must close it.
