@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
@@ -53,7 +54,10 @@ func (t *dryRunTransport) serve(c *rest.Request, r *http.Request) (rest.Response
 	if c.Query, err = rest.ParseQuery(r.URL.RawQuery, route); err != nil {
 		return rest.Response{}, err
 	}
-	if route.IsWrite() { // preconditions always hold, because nobody else writes to the copy
+	if r.Header.Get("If-None-Match") == "*" { // If-Match always holds, because nobody else writes to the copy
+		c.Precondition.Kind = fsm.MustNotExist
+	}
+	if route.IsWrite() {
 		if c.Key, err = rest.ParseIdempotencyKey(nil, c.Principal, time.Now()); err != nil {
 			return rest.Response{}, err
 		}

@@ -3,11 +3,15 @@ package importer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/google/uuid"
 
@@ -28,6 +32,8 @@ type contactImporter struct {
 	ledger  importedRecordTracker
 	options httpapi.ImportOptions
 	dryRun  bool
+
+	newInARow atomic.Int64 // how many of the latest rows have found no contact
 }
 
 func (*contactImporter) columns() []sheet.Column { return contactColumns }
@@ -46,12 +52,43 @@ type contactMatch struct {
 	warnings []notice
 }
 
+// minNewInARow is how many rows must have found no contact before the next one is presumed to be new.
+const minNewInARow = 32
+
+// importRow saves the lookups while the rows are new, as in a first import. A wrong guess costs one write, which the cluster rejects
+// because the id or an address is taken.
 func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row) (rowResult, error) {
+	if t.newInARow.Load() >= minNewInARow && !to.readOnly {
+		result, err := t.importContact(ctx, to, r, t.presumeNew)
+		if !errors.Is(err, errNotNew) && !cli.IsRejection(err) {
+			return result, err
+		}
+	}
+	return t.importContact(ctx, to, r, t.identifyContact)
+}
+
+var errNotNew = errors.New("the contact exists")
+
+// presumeNew looks up only national numbers. A write would not see a contact who got the number under another default country.
+func (t *contactImporter) presumeNew(ctx context.Context, c *client.Client, _ row, wanted person) (contactMatch, error) {
+	national := slices.DeleteFunc(slices.Clone(wanted.Addresses), func(address string) bool {
+		return t.index.phoneRegion == "" || strings.HasPrefix(address, "+") || strings.Contains(address, "@")
+	})
+	found, _, err := findContacts(ctx, c, person{Addresses: national})
+	if len(found) > 0 {
+		err = errNotNew
+	}
+	return contactMatch{newAddresses: wanted.Addresses}, err
+}
+
+type identifyFunc func(context.Context, *client.Client, row, person) (contactMatch, error)
+
+func (t *contactImporter) importContact(ctx context.Context, to importTarget, r row, identify identifyFunc) (rowResult, error) {
 	doc, wanted, note, err := t.parseRow(r)
 	if err != nil {
 		return rowResult{ID: r.cells["id"]}, err
 	}
-	existing, err := t.identifyContact(ctx, to.Client, r, wanted)
+	existing, err := identify(ctx, to.Client, r, wanted)
 	if err != nil {
 		return rowResult{ID: r.cells["id"]}, err
 	}
@@ -176,6 +213,10 @@ func (t *contactImporter) identifyContact(ctx context.Context, c *client.Client,
 	if err == nil && r.orderToken.claim(ids...) {
 		found, fresh, err = findContacts(ctx, c, wanted)
 	}
+	t.newInARow.Add(1)
+	if len(found) > 0 {
+		t.newInARow.Store(0)
+	}
 	found, warnings := t.omitSharedNumbers(r, wanted, found, fresh)
 	if err != nil || len(found) == 0 {
 		return contactMatch{newAddresses: fresh, warnings: warnings}, err
@@ -219,7 +260,7 @@ func (t *contactImporter) omitSharedNumbers(r row, wanted person, found []contac
 	for _, m := range found {
 		emails := m.compareEmails(wanted)
 		isOther := t.isOtherPerson(r, wanted, m.person) || hasOwnContact && emails == different
-		if !phoneNumberPattern.MatchString(m.by) || emails == same || !isOther {
+		if !phoneNumberPattern().MatchString(m.by) || emails == same || !isOther {
 			kept = append(kept, m)
 			continue
 		}
@@ -233,7 +274,7 @@ func (t *contactImporter) omitSharedNumbers(r row, wanted person, found []contac
 }
 
 // phoneNumberPattern tells a number, in any spelling, from an email address or a user name.
-var phoneNumberPattern = regexp.MustCompile(`^((?i)tel:|sms:|whatsapp:)?[^\pL@]{5}[^@]*$`)
+var phoneNumberPattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^((?i)tel:|sms:|whatsapp:)?[^\pL@]{5}[^@]*$`) })
 
 // describe names a contact. A contact from this file is named by its line, because its id may be
 // generated and differ between a dry run and the real one.

@@ -75,6 +75,9 @@ func (r row) joinNameParts() {
 // moveAddressIDs treats a contact's id as an address if it is one, because an id survives erasure.
 func (r row) moveAddressIDs() {
 	for _, column := range []string{"id", "record id"} {
+		if r.cells[column] == "" {
+			continue
+		}
 		addresses, _ := parseAddresses(r) // take rejects the row
 		if id := r.cells[column]; store.IsEmailOrPhone(id, addresses) {
 			if delete(r.cells, column); !slices.Contains(person{Addresses: addresses}.addressKeys(false), addressKey(id)) {

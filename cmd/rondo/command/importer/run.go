@@ -125,6 +125,9 @@ func (s importSource) run(cmd *cobra.Command, c *client.Client, out *cli.Printer
 		return err
 	}
 	defer end()
+	if _, isSerial := t.(*onboardingImporter); isSerial && !s.dryRun {
+		to.Client = c // each row would be a batch, with a connection of its own
+	}
 	jobs, order := make(chan rowJob), make(chan rowJob, 4*workers)
 	var workerGroup sync.WaitGroup
 	for range workers {
@@ -246,11 +249,10 @@ func importOrReject(ctx context.Context, to importTarget, t rowImporter, r row) 
 	if err = r.validate(); err == nil {
 		a, err = t.importRow(ctx, to, r)
 	}
-	problem, isProblem := errors.AsType[*client.Problem](err)
-	noResponse := errors.As(err, new(*client.UnansweredError)) // the batch may still apply the row
+	problem, _ := errors.AsType[*client.Problem](err)
 	switch {
 	case err == nil:
-	case !noResponse && isProblem && problem.Outcome != "unknown" && (!to.isDryRun || problem.Status != http.StatusRequestEntityTooLarge):
+	case cli.IsRejection(err) && (!to.isDryRun || problem.Status != http.StatusRequestEntityTooLarge):
 		a = rowResult{ID: a.ID, Outcome: rejected, Detail: formatProblem(problem), cause: err}
 	case errors.As(err, new(*cli.UsageError)):
 		a = rowResult{ID: a.ID, Outcome: rejected, Detail: err.Error(), cause: err}
