@@ -39,7 +39,8 @@ export function Ring({ ring, offers }: { ring: RingRotation; offers: Offer[] }) 
   const next = ring.next[0];
   const last = lastTurnAgent(ring);
   const seats = useSeats(ring, offers, dimensions);
-  const labels = layoutLabels(seats.map(createSeatLabeler(dimensions)), dimensions.width, !dimensions.labels);
+  const drawn = withoutCoveredSeats(seats);
+  const labels = layoutLabels(drawn.map(createSeatLabeler(dimensions)), dimensions.width, !dimensions.labels);
   const lastAngle = seats.find((seat) => seat.member.agent === last)?.angle;
   const gap = clockwiseDistance((lastAngle ?? 0) + 11, topAngle - 15);
   const path =
@@ -50,7 +51,7 @@ export function Ring({ ring, offers }: { ring: RingRotation; offers: Offer[] }) 
         <title>{interpolate(t.overview.ring, { team: teamName(ring.team) })}</title>
         <circle class="track" r={dimensions.radius} />
         {path && <path class="way" d={path} />}
-        {seats.map((seat) => (
+        {drawn.map((seat) => (
           <Seat key={seat.member.agent} seat={seat} label={labels.get(seat.member.agent)} />
         ))}
         <RingCentre ring={ring} dimensions={dimensions} />
@@ -68,7 +69,7 @@ export function RingDial({ ring }: { ring: RingRotation }) {
   return (
     <svg class="ring dial" viewBox={`${-width / 2} ${-height / 2} ${width} ${height}`} aria-hidden="true">
       <circle class="track" r={radius} />
-      {seats.map((seat) => (
+      {withoutCoveredSeats(seats).map((seat) => (
         <Seat key={seat.member.agent} seat={seat} label={undefined} />
       ))}
       <text class="centre" dy="0.35em">{`${seats.filter((seat) => !seat.isSkipped).length}/${seats.length}`}</text>
@@ -119,6 +120,17 @@ function useSeats(ring: RingRotation, offers: Offer[], dimensions: RingDimension
       size: member.agent === next ? nextSize : Math.max(4, (off ? 15 : 21) * shrink),
     };
   });
+}
+
+/** More seats than this only cover each other. */
+const maxDrawnSeats = 120;
+
+/** Keeps, in each small sector of a large ring, one eligible and one skipped member, and those who are next or have an offer. */
+function withoutCoveredSeats(seats: SeatLayout[]): SeatLayout[] {
+  const perSector = Math.ceil(seats.length / maxDrawnSeats);
+  const isFirstOfItsKind = (seat: SeatLayout, index: number) =>
+    !seats.slice(index - (index % perSector), index).some((other) => other.isSkipped === seat.isSkipped);
+  return seats.filter((seat, index) => seat.next || seat.offer || isFirstOfItsKind(seat, index));
 }
 
 /** Returns the label of a seat: the name, and the open count or the skip reason. */

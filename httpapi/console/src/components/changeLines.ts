@@ -33,13 +33,16 @@ export function describePlainChange(key: string, label: string, from: unknown, t
 
 type Listed = Pick<Participant, "agent"> & Partial<Participant>;
 
-export const includesParticipant = (list: Listed[], participant: Listed) =>
-  list.some((other) => participantKey(other) === participantKey(participant));
+/** Returns the participants of a list that are also in another, or those that are not. */
+export function filterParticipants(list: Listed[], other: Listed[], areInOther: boolean): Listed[] {
+  const keys = new Set(other.map(participantKey));
+  return list.filter((participant) => keys.has(participantKey(participant)) === areInOther);
+}
 
 /** Names the agents and groups that were added to a list, and those that were removed. */
 export function describeParticipantChanges(field: string, from: Listed[], to: Listed[]): string[] {
   const describe = (text: string, list: Listed[], other: Listed[]) => {
-    const only = list.filter((participant) => !includesParticipant(other, participant));
+    const only = filterParticipants(list, other, false);
     return only.length ? [interpolate(text, { field, names: t.list(only.map(participantName)) })] : [];
   };
   return [...describe(t.forms.history.added, to, from), ...describe(t.forms.history.removed, from, to)];

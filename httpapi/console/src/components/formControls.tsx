@@ -12,10 +12,10 @@ interface SettingProps {
 }
 
 /** A settings row with a label and a control. */
-export function SettingRow({ name, hint, error, children }: SettingProps) {
+export function SettingRow({ name, hint, error, children, onInput }: SettingProps & { onInput?: () => void }) {
   return (
     // biome-ignore lint/a11y/noLabelWithoutControl: the control is the child
-    <label class="setting">
+    <label class="setting" onInput={onInput}>
       <span class="grow">
         {name}
         {hint && <span class="small dim hint">{hint}</span>}

@@ -1,6 +1,9 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
-/** Lets the user reorder rows by dragging a handle or with buttons. `move` moves a row between two indexes. */
+/**
+ * Lets the user reorder rows by dragging a handle or with buttons. `move` moves a row between two indexes.
+ * If a list leaves out rows, the others state their index in `data-index`.
+ */
 export function useReorder(move: (from: number, to: number) => void) {
   const list = useRef<HTMLOListElement>(null);
   const [dragged, setDragged] = useState<number>();
@@ -13,7 +16,7 @@ export function useReorder(move: (from: number, to: number) => void) {
   });
 
   const step = (from: number, by: number) => {
-    focus.current = `:scope > li:nth-child(${from + by + 1}) [data-by="${by}"]`;
+    focus.current = `:scope > li:is([data-index="${from + by}"], :not([data-index]):nth-child(${from + by + 1})) [data-by="${by}"]`;
     move(from, from + by);
   };
   const handle = (at: number) => ({
@@ -25,8 +28,9 @@ export function useReorder(move: (from: number, to: number) => void) {
       const drag = ({ clientY }: PointerEvent) => {
         const rows = Array.from(list.current?.children ?? []);
         const to = rows.findIndex((row) => clientY < row.getBoundingClientRect().bottom);
-        const over = to < 0 ? rows.length - 1 : to;
-        const box = rows[over]?.getBoundingClientRect();
+        const position = to < 0 ? rows.length - 1 : to;
+        const over = Number(rows[position]?.getAttribute("data-index") ?? position);
+        const box = rows[position]?.getBoundingClientRect();
         // Swap only past the neighbour's midpoint, so that rows of different heights do not flicker.
         if (over === from || !box || (over > from ? clientY < box.top + box.height / 2 : clientY > box.top + box.height / 2)) return;
         move(from, over);

@@ -496,6 +496,7 @@ export const de: Texts = {
     findPeople: "Nach Namen suchen",
     nobodyFound: "Es wurden keine Agenten gefunden.",
     nobodyYet: "Es gibt noch keine Agenten.",
+    showMore: "Mehr anzeigen",
     typeMore: "Geben Sie einen Namen ein, um weitere Ergebnisse zu sehen.",
     removeAgent: "{agent} entfernen",
     removed: "{name} wurde gelöscht.",

@@ -507,6 +507,7 @@ export const en = {
     findPeople: "Search by name",
     nobodyFound: "No agents found.",
     nobodyYet: "No agents yet.",
+    showMore: "Show more",
     typeMore: "Type a name to see more results.",
     removeAgent: "Remove {agent}",
     removed: "{name} deleted.",

@@ -14,6 +14,8 @@ interface Shared {
   /** The values of the form, with and without the unsaved edits. */
   values: object[];
   disabled: boolean;
+  /** The setting whose control disables its own fields, because a reader needs its search. */
+  searchable?: string;
 }
 
 interface Props<L extends PageLayout> extends Shared {
@@ -70,7 +72,7 @@ interface SectionProps extends Shared {
   isWholeRequested: boolean;
 }
 
-function SectionControls({ section, controls, labels, values, disabled, requested, isWholeRequested }: SectionProps) {
+function SectionControls({ section, controls, labels, values, disabled, searchable, requested, isWholeRequested }: SectionProps) {
   const [showsAll, setShowsAll] = useState(false);
   const fieldset = useRef<HTMLFieldSetElement>(null);
   // A setting stays once it has been shown, so that it does not vanish when the user sets it back to its default.
@@ -88,13 +90,13 @@ function SectionControls({ section, controls, labels, values, disabled, requeste
   };
   return (
     <>
-      <fieldset ref={fieldset} disabled={disabled}>
+      <fieldset ref={fieldset}>
         {settings
           .filter((name) => shown.has(name))
           .map((name) => (
-            <div key={name} data-name={name}>
+            <fieldset key={name} data-name={name} role="none" disabled={disabled && name !== searchable}>
               {controls[name] || <p class="setting soft">{interpolate(t.settingsPage.hidden, { setting: labels[name] ?? name })}</p>}
-            </div>
+            </fieldset>
           ))}
       </fieldset>
       {folded.length > 0 && (

@@ -5,8 +5,9 @@ import { Interpolate } from "../../components/Interpolate";
 import { describeReturn, statusReason } from "../../components/presence";
 import { lastTurnAgent, type RingRotation } from "../../components/Ring";
 import { SecondsLeft } from "../../components/time";
+import { useLongRoster } from "../../components/useLongRoster";
 import { agentLoadUrl } from "../../data/conversationFilter";
-import { agents, teamName } from "../../data/directory";
+import { agentName, agents, teamName } from "../../data/directory";
 import { interpolate, t } from "../../texts";
 import { formatClockTime } from "../../texts/times";
 
@@ -18,13 +19,15 @@ export function RotationList({ ring, offers }: { ring: RingRotation; offers: Off
     return position >= 0 ? position : order.length + (member.eligible ? 0 : member.reason === "offered" ? 1 : 2);
   };
   const rows = [...ring.members].sort((a, b) => rank(a) - rank(b));
+  const { shown, search, more } = useLongRoster(rows, (member) => [agentName(member.agent)]);
   const last = lastTurnAgent(ring);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrolling list must be reachable by keyboard
     <section class="turns" tabIndex={0} aria-label={interpolate(t.overview.order, { team: teamName(ring.team) })}>
       {ring.per === "inbox" && <p class="small dim">{t.overview.perInbox}</p>}
+      {search}
       <ol class="rows">
-        {rows.map((member) => {
+        {shown.map((member) => {
           const position = order.indexOf(member.agent);
           const agent = agents.value.get(member.agent);
           return (
@@ -53,6 +56,7 @@ export function RotationList({ ring, offers }: { ring: RingRotation; offers: Off
           );
         })}
       </ol>
+      {more}
     </section>
   );
 }

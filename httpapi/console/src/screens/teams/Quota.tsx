@@ -3,6 +3,7 @@ import { DurationField } from "../../components/DurationField";
 import { NumberField, Select, SettingRow, Switch } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { formatExactDuration } from "../../components/ServiceLevel";
+import { useLongRoster } from "../../components/useLongRoster";
 import { agentName } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { interpolate, t } from "../../texts";
@@ -44,6 +45,8 @@ function RateFields({ rate, onChange, fieldErrors, seats }: RateProps) {
     const { [agent]: _, ...others } = rate.agents ?? {};
     onChange({ ...rate, agents: limit === null ? others : { ...others, [agent]: limit } });
   };
+  const all = [...new Set([...seats, ...Object.keys(rate.agents ?? {})])].sort((a, b) => compareNames(agentName(a), agentName(b)));
+  const { shown, kept, search, more } = useLongRoster(all, (agent) => [agentName(agent)], String, Object.keys(rate.agents ?? {}));
   return (
     <>
       <SettingRow name={t.quotas.limit} error={fieldErrors["/rate/limit"]}>
@@ -75,23 +78,24 @@ function RateFields({ rate, onChange, fieldErrors, seats }: RateProps) {
       )}
       <details>
         <summary>{t.quotas.individual}</summary>
-        {[...new Set([...seats, ...Object.keys(rate.agents ?? {})])]
-          .sort((a, b) => compareNames(agentName(a), agentName(b)))
-          .map((agent) => (
-            <SettingRow
-              key={agent}
-              name={interpolate(t.quotas.quotaOf, { agent: agentName(agent) })}
-              error={fieldErrors[`/rate/agents/${agent}`]}
-            >
-              <NumberField
-                value={rate.agents?.[agent] ?? null}
-                onChange={(limit) => setOwn(agent, limit)}
-                min={1}
-                max={1000}
-                placeholder={String(rate.limit || t.setup.noLimit)}
-              />
-            </SettingRow>
-          ))}
+        {search}
+        {shown.map((agent) => (
+          <SettingRow
+            key={agent}
+            name={interpolate(t.quotas.quotaOf, { agent: agentName(agent) })}
+            error={fieldErrors[`/rate/agents/${agent}`]}
+            onInput={() => kept.add(agent)}
+          >
+            <NumberField
+              value={rate.agents?.[agent] ?? null}
+              onChange={(limit) => setOwn(agent, limit)}
+              min={1}
+              max={1000}
+              placeholder={String(rate.limit || t.setup.noLimit)}
+            />
+          </SettingRow>
+        ))}
+        {more}
       </details>
     </>
   );

@@ -73,6 +73,7 @@ export function TeamSettings({ team }: { team: Team }) {
               values={[draft.form, draft.saved]}
               opens="members"
               disabled={!canEdit}
+              searchable="members"
               fieldErrors={draft.fieldErrors}
             />
           )}

@@ -1,5 +1,5 @@
 import type { Team, TeamMember } from "../../../client/rondo";
-import { describeChange, describeParticipantChanges, formatPlainValue, includesParticipant } from "../../components/changeLines";
+import { describeChange, describeParticipantChanges, filterParticipants, formatPlainValue } from "../../components/changeLines";
 import { fallbackText } from "../../components/FallbackSelect";
 import { participantKey, participantName } from "../../components/ParticipantPicker";
 import { describeTargetChanges, formatTarget } from "../../components/ServiceLevel";
@@ -54,8 +54,7 @@ function describeShareChanges(from: TeamForm, to: TeamForm): string[] {
 
 function describeMemberChanges(was: TeamForm, is: TeamForm): string[] {
   const [from, to] = [was.members, is.members];
-  const orderOf = (list: TeamMember[], other: TeamMember[]) =>
-    list.flatMap((member) => (includesParticipant(other, member) ? participantName(member) : [])).join(", ");
+  const orderOf = (list: TeamMember[], other: TeamMember[]) => filterParticipants(list, other, true).map(participantName).join(", ");
   const [oldOrder, newOrder] = [orderOf(from, to), orderOf(to, from)];
   return [
     ...describeParticipantChanges(t.teams.fields.members, from, to),
