@@ -21,7 +21,7 @@ import (
 
 // GenerateOpenAPI returns the contents of openapi.yaml. The working directory must be the
 // repository root.
-func GenerateOpenAPI() (string, error) { return openapi.Generate(routes, exampleAPI) }
+func GenerateOpenAPI() (string, error) { return openapi.Generate(describeRoutes(), exampleAPI) }
 
 // exampleAPI returns a handler with an empty state, for executing examples and probes. Its clock
 // and encryption key are fixed, so that the document is the same in every run.

@@ -19,7 +19,8 @@ func CheckPrefix(prefix string) error {
 		return errors.New("use a path such as /rondo or /tools/rondo, of letters, digits and - . _ ~")
 	}
 	first := "/" + strings.Split(prefix, "/")[1] + "/"
-	if first == rest.ConsoleFiles || slices.ContainsFunc(routes, func(rt rest.Route) bool { return strings.HasPrefix(rt.Path+"/", first) }) {
+	isBelow := func(rt rest.Route) bool { return strings.HasPrefix(rt.Path+"/", first) }
+	if first == rest.ConsoleFiles || slices.ContainsFunc(describeRoutes(), isBelow) {
 		return fmt.Errorf("%s is one of Rondo's own paths; choose another prefix", strings.TrimSuffix(first, "/"))
 	}
 	if strings.Contains(prefix+"/", "/v1/") {

@@ -13,6 +13,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
+var routes = describeRoutes()
+
 var pathVariable = regexp.MustCompile(`\{(\w+)\}`)
 
 // TestRouteTable checks that every route declares a permission, and that the routes listed below exist.

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"net/http"
 	"strings"
+	"sync"
 
 	"github.com/rondohq/rondo/httpapi/internal/access"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -52,11 +53,14 @@ func pageAction(name string) rest.Action {
 		}
 		return string(text)
 	}
-	text := strings.NewReplacer("{{style}}", read("style.css"), "{{script}}", read("german.js")+read("shared.js")).Replace(read(name))
-	policy := "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'" +
-		"; script-src " + cspHashes(text, "script") + "; style-src " + cspHashes(text, "style")
-	header := http.Header{"Content-Security-Policy": {policy}, "Referrer-Policy": {"no-referrer"}, "X-Frame-Options": {"DENY"}}
+	load := sync.OnceValues(func() (string, http.Header) {
+		text := strings.NewReplacer("{{style}}", read("style.css"), "{{script}}", read("german.js")+read("shared.js")).Replace(read(name))
+		policy := "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'" +
+			"; script-src " + cspHashes(text, "script") + "; style-src " + cspHashes(text, "style")
+		return text, http.Header{"Content-Security-Policy": {policy}, "Referrer-Policy": {"no-referrer"}, "X-Frame-Options": {"DENY"}}
+	})
 	return rest.ReadAction[rest.HTMLPage](func(a *rest.API, _ *rest.Request) (rest.Response, error) {
+		text, header := load()
 		message := text
 		if a.Auth.SSO != nil && a.Auth.SSO.IsEnforced(a.Cluster.View(0)) {
 			message = companyAccountFirst.Replace(text)

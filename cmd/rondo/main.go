@@ -38,7 +38,7 @@ func main() {
 		}
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := rootCommand().ExecuteContext(ctx)
+	err := rootCommand(os.Args[1:]...).ExecuteContext(ctx)
 	stop()
 	if err == nil {
 		return

@@ -52,7 +52,8 @@ working when nodes fail.
 To get started, run: rondo dev --demo
 Every node serves the manual at /manual, such as http://127.0.0.1:4600/manual`
 
-func rootCommand() *cobra.Command {
+// rootCommand builds the command tree, but only as far as needed to find the first of args, because the whole tree is slow to build.
+func rootCommand(args ...string) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "rondo",
 		Short:         "Assign conversations to agents in one strict order, with automatic failover",
@@ -63,24 +64,13 @@ func rootCommand() *cobra.Command {
 
 		PersistentPreRunE: checkNodeConfig,
 	}
-	for _, cmd := range []*cobra.Command{
-		serverCommand(), dev.Command(), config.Command(), tls.Command(), versionCommand(), manCommand(), cli.AddTLSFlags(cluster.Command()), cli.AddTLSFlags(replay.Command(hours.LoadZone)),
-		cli.AddTLSFlags(events.Command(replay.DevServers)), cli.AddTLSFlags(events.ListenCommand(replay.DevServers)), cli.AddTLSFlags(snapshot.Command()),
-		recovery.RestoreCommand(), recovery.RecoverCommand(),
-		join.InitCommand(), join.JoinCommand(),
-	} {
-		cli.UseUsageErrors(cmd)
-		root.AddCommand(cmd)
-	}
-	for _, cmd := range cluster.PauseAndResumeCommands() {
-		root.AddCommand(cli.AddTLSFlags(cmd))
-	}
-	clientCommands := append(resource.Commands(replay.DevServers, connectorSubcommands), manifest.Commands(replay.DevServers)...)
-	clientCommands = append(clientCommands, access.Commands(replay.DevServers)...)
-	clientCommands = append(clientCommands, join.TokenCommand(replay.DevServers), checkpoint.Command(replay.DevServers))
-	clientCommands = append(clientCommands, drill.Command(replay.DevServers), mcp.Command(replay.DevServers))
-	for _, cmd := range append(clientCommands, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
-		root.AddCommand(cli.AddTLSFlags(cmd))
+	root.AddCommand(versionCommand())
+	cli.UseUsageErrors(root.Commands()[0])
+	isWanted := func(cmd *cobra.Command) bool { return len(args) > 0 && cmd.Name() == args[0] }
+	for _, addCommands := range []func(*cobra.Command){addResourceCommands, addClientCommands, addNodeCommands} {
+		if !slices.ContainsFunc(root.Commands(), isWanted) {
+			addCommands(root)
+		}
 	}
 	for _, cmd := range root.Commands() {
 		if section := manualSections[cmd.Name()]; section != "" {
@@ -91,6 +81,37 @@ func rootCommand() *cobra.Command {
 	organizeHelp(root)
 	rejectUnknownCommands(root)
 	return root
+}
+
+func addResourceCommands(root *cobra.Command) {
+	for _, cmd := range resource.Commands(replay.DevServers, connectorSubcommands) {
+		root.AddCommand(cli.AddTLSFlags(cmd))
+	}
+}
+
+func addClientCommands(root *cobra.Command) {
+	servers := replay.DevServers
+	for _, cmd := range slices.Concat(cluster.PauseAndResumeCommands(), manifest.Commands(servers), access.Commands(servers), []*cobra.Command{
+		join.TokenCommand(servers), checkpoint.Command(servers), drill.Command(servers), mcp.Command(servers), preset.Command(servers),
+		conformance.Command(servers, conformancePreset), importer.Command(servers), batch.Command(servers), audit.Command(servers),
+		backup.Command(servers), debug.Command(servers), top.Command(servers), report.Command(servers), verify.Command(servers),
+		simulate.SimulateCommand(servers), simulate.StaffingCommand(servers),
+	}) {
+		root.AddCommand(cli.AddTLSFlags(cmd))
+	}
+}
+
+// addNodeCommands must come last, because rondo man needs the whole tree.
+func addNodeCommands(root *cobra.Command) {
+	for _, cmd := range []*cobra.Command{
+		serverCommand(), dev.Command(), config.Command(), tls.Command(), manCommand(), cli.AddTLSFlags(cluster.Command()),
+		cli.AddTLSFlags(replay.Command(hours.LoadZone)), cli.AddTLSFlags(events.Command(replay.DevServers)),
+		cli.AddTLSFlags(events.ListenCommand(replay.DevServers)), cli.AddTLSFlags(snapshot.Command()),
+		recovery.RestoreCommand(), recovery.RecoverCommand(), join.InitCommand(), join.JoinCommand(),
+	} {
+		cli.UseUsageErrors(cmd)
+		root.AddCommand(cmd)
+	}
 }
 
 // withoutLocalNode are the commands that write the node's configuration file, or never look for the local node.

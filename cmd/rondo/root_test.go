@@ -34,3 +34,19 @@ func TestMissingNodeConfigIsAnError(t *testing.T) {
 		t.Errorf("with the file: %v", err)
 	}
 }
+
+func TestRootBuildsOnlyAsFarAsTheCommand(t *testing.T) {
+	whole := rootCommand()
+	for _, want := range whole.Commands() {
+		got, _, err := rootCommand(want.Name()).Find([]string{want.Name()})
+		if err != nil || got.Long != want.Long || got.UsageString() != want.UsageString() {
+			t.Errorf("rondo %s differs from the command in the whole tree (%v)", want.Name(), err)
+		}
+	}
+	all := len(whole.Commands())
+	for first, want := range map[string]int{"version": 1, "man": all, "help": all, "__complete": all, "agents": all, "agnet": all} {
+		if got := len(rootCommand(first).Commands()); got != want {
+			t.Errorf("rondo %s: got %d commands, want %d", first, got, want)
+		}
+	}
+}

@@ -11,6 +11,7 @@ package address
 import (
 	"regexp"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf8"
 
@@ -51,7 +52,7 @@ func Renormalize(written, known string, before, now Normalizer) string {
 }
 
 // whatsAppUser matches the id of a WhatsApp user whose phone number is hidden.
-var whatsAppUser = regexp.MustCompile(`^[A-Z]{2}\.(ENT\.)?[A-Za-z0-9]{1,128}$`)
+var whatsAppUser = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Z]{2}\.(ENT\.)?[A-Za-z0-9]{1,128}$`) })
 
 // Normalize returns the normal form of an address. It is idempotent. Text that is neither an email
 // address nor a possible phone number only loses its invisible characters.
@@ -84,7 +85,7 @@ func (r Normalizer) normalizeAddress(text string) string {
 	case "tel", "sms", "callto":
 		return r.normalizePhone(rest)
 	case "whatsapp":
-		if whatsAppUser.MatchString(rest) {
+		if whatsAppUser().MatchString(rest) {
 			return rest
 		}
 		r.International = true

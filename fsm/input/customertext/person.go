@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"github.com/rondohq/rondo/fsm/fold"
@@ -70,8 +71,8 @@ var detailAliases = map[Meaning][]string{
 func (m Meaning) Aliases() []string { return slices.Clone(aliases[m]) }
 
 var (
-	meaningsByLabel = indexMeanings(aliases, formAliases)
-	detailsByLabel  = indexMeanings(aliases, formAliases, detailAliases)
+	meaningsByLabel = sync.OnceValue(func() map[string]Meaning { return indexMeanings(aliases, formAliases) })
+	detailsByLabel  = sync.OnceValue(func() map[string]Meaning { return indexMeanings(aliases, formAliases, detailAliases) })
 )
 
 func indexMeanings(tables ...map[Meaning][]string) map[string]Meaning {
@@ -105,10 +106,10 @@ func labelKey(label string) string {
 }
 
 // MeaningOfLabel returns what a form's label asks for, or "".
-func MeaningOfLabel(label string) Meaning { return meaningsByLabel[labelKey(label)] }
+func MeaningOfLabel(label string) Meaning { return meaningsByLabel()[labelKey(label)] }
 
 // DetailOfLabel is like MeaningOfLabel, but also knows the labels whose answers remain available to rules.
-func DetailOfLabel(label string) Meaning { return detailsByLabel[labelKey(label)] }
+func DetailOfLabel(label string) Meaning { return detailsByLabel()[labelKey(label)] }
 
 // A Person is who submitted a form. Unknown values are empty.
 type Person struct{ Name, Email, Phone, Company string }

@@ -66,10 +66,10 @@ func validateOneOf(words ...string) func(string) string {
 	}
 }
 
-var telegramTokenPattern = regexp.MustCompile(`^[A-Za-z0-9_-]{1,256}$`)
+var telegramTokenPattern = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
 
 func validateTelegramToken(text string) string {
-	if telegramTokenPattern.MatchString(text) {
+	if len(text) <= 256 && telegramTokenPattern.MatchString(text) {
 		return ""
 	}
 	return "Telegram allows 1 to 256 letters, digits, _ and -"

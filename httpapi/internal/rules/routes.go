@@ -19,7 +19,7 @@ type RouteGroups struct {
 // Routes returns the routes of this package. The caller must not change them.
 func (h *Handlers) Routes() RouteGroups {
 	return RouteGroups{
-		Rules:        ruleRoutes,
+		Rules:        append(templateRoutes(), ruleRoutes...),
 		Runs:         runRoutes,
 		RuleActivity: append(h.ruleActivityRoutes(), questionRoutes...),
 	}

@@ -32,18 +32,6 @@ var ruleResource = rest.Resource[store.RuleID, store.RuleHandle, store.Rule, rul
 }
 
 var ruleRoutes = append([]rest.Route{
-	{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules/templates", Permission: "rules.read", Action: rest.ListAction[templateView](listTemplates), RouteDoc: rest.RouteDoc{
-		ID: "listRuleTemplates", Summary: "List rule templates",
-		Description: "Returns all rule templates, with their parameters and prerequisites, on a single page.",
-		ExamplePath: "/v1/rules/templates",
-	}},
-	{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules/templates/{name}", Permission: "rules.read", Query: templateParameters(), Action: rest.ReadAction[templateView](getTemplate), RouteDoc: rest.RouteDoc{
-		ID: "getRuleTemplate", Summary: "Get a rule template",
-		Description: "If you pass the template's parameters, `rule` is a body for `PUT /v1/rules/{id}` and `findings` holds its " +
-			"lint results. Nothing is changed. Parameters that the template does not have are rejected.",
-		Parameters:  describeTemplateParameters(),
-		ExamplePath: "/v1/rules/templates/round-robin?team=sales",
-	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules/{id}/lint", Permission: "rules.read", Query: []string{"of"}, Action: rest.ReadAction[LintView](lintRule), RouteDoc: rest.RouteDoc{
 		ID: "lintRule", Summary: "Lint a rule",
 		Description: "Finds problems in a well-formed rule, such as references to deleted resources, assignments that no one can " +

@@ -14,6 +14,26 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
+// templateRoutes is a function, so that only a node parses the templates.
+func templateRoutes() []rest.Route {
+	return []rest.Route{
+		{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules/templates", Permission: "rules.read",
+			Action: rest.ListAction[templateView](listTemplates), RouteDoc: rest.RouteDoc{
+				ID: "listRuleTemplates", Summary: "List rule templates",
+				Description: "Returns all rule templates, with their parameters and prerequisites, on a single page.",
+				ExamplePath: "/v1/rules/templates",
+			}},
+		{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules/templates/{name}", Permission: "rules.read", Query: templateParameters(),
+			Action: rest.ReadAction[templateView](getTemplate), RouteDoc: rest.RouteDoc{
+				ID: "getRuleTemplate", Summary: "Get a rule template",
+				Description: "If you pass the template's parameters, `rule` is a body for `PUT /v1/rules/{id}` and `findings` holds its " +
+					"lint results. Nothing is changed. Parameters that the template does not have are rejected.",
+				Parameters:  describeTemplateParameters(),
+				ExamplePath: "/v1/rules/templates/round-robin?team=sales",
+			}},
+	}
+}
+
 // A templateView is a rule template with parameters.
 type templateView struct {
 	Name       string          `json:"name"`       // The template's name, as used in paths.

@@ -3,13 +3,14 @@ package verify
 import (
 	"slices"
 	"strings"
+	"sync"
 )
 
 // The languages of agents and requirements are ids, and therefore ASCII. The tables have a code at the start of each line, and
 // then its names.
 var (
-	languagesByName = indexCodesByName(languageTable)
-	countriesByName = indexCodesByName(countryTable)
+	languagesByName = sync.OnceValue(func() map[string]string { return indexCodesByName(languageTable) })
+	countriesByName = sync.OnceValue(func() map[string]string { return indexCodesByName(countryTable) })
 )
 
 func indexCodesByName(table string) map[string]string {
@@ -31,10 +32,10 @@ func tagOfLanguage(text string) string {
 	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune("-_.", r) })
 	name := strings.Join(words, "-")
 	firstWord, otherWords, _ := strings.Cut(name, "-")
-	language, country := languagesByName[firstWord], countriesByName[otherWords]
+	language, country := languagesByName()[firstWord], countriesByName()[otherWords]
 	switch {
-	case languagesByName[name] != "":
-		return languagesByName[name]
+	case languagesByName()[name] != "":
+		return languagesByName()[name]
 	case language == "":
 		return text
 	case language == firstWord:

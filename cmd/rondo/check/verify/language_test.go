@@ -13,8 +13,8 @@ import (
 )
 
 var (
-	allLanguageNames = slices.Sorted(maps.Keys(languagesByName))
-	allCountryNames  = slices.Sorted(maps.Keys(countriesByName))
+	allLanguageNames = slices.Sorted(maps.Keys(languagesByName()))
+	allCountryNames  = slices.Sorted(maps.Keys(countriesByName()))
 )
 
 // drawLanguage returns a known name or a tag, as someone may type it, and sometimes with a country or an unknown word.

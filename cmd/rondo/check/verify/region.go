@@ -40,7 +40,7 @@ func (v *Verifier) coversRegion(a *agent, t *team, required string) (certainly, 
 var homeNations = []string{"england", "scotland", "schottland", "wales", "northern-ireland", "nordirland"}
 
 // countryNamed returns the code for a country's code or name, or "".
-func countryNamed(text string) string { return countriesByName[toNameKey(text)] }
+func countryNamed(text string) string { return countriesByName()[toNameKey(text)] }
 
 func toNameKey(text string) string {
 	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune("-_.", r) })
@@ -57,5 +57,5 @@ func countryOfRegion(region string) string {
 	if len(country) != 2 || len(subdivision) > 3 || strings.Contains(languageTagTable, "\n"+region+"\n") {
 		return ""
 	}
-	return countriesByName[country]
+	return countriesByName()[country]
 }
