@@ -225,7 +225,7 @@ func (p *Plan) planResources(ctx context.Context, c *client.Client, resources []
 		if err := p.planResource(ctx, c, resource); err != nil {
 			return fmt.Errorf("%s (%s): %w", resource.label(), resource.Where, err)
 		}
-		cli.ReportProgress(ctx, "%d of %d %s compared so far", i+1, len(resources), resource.Kind.Plural)
+		cli.ReportProgress(ctx, "%s: %d of %d compared so far", resource.Kind.Plural, i+1, len(resources))
 	}
 	return nil
 }
@@ -505,7 +505,7 @@ func listPages(ctx context.Context, c *client.Client, n *catalog.Resource, query
 			all = append(all, view)
 		}
 		token, _ := page["next_page_token"].(string)
-		cli.ReportProgress(ctx, "%d %s listed so far", len(all), n.Plural)
+		cli.ReportProgress(ctx, "%s: %d listed so far", n.Plural, len(all))
 		if token == "" || pages == maxPages {
 			return all, nil
 		}

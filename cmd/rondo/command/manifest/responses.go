@@ -14,7 +14,7 @@ import (
 )
 
 // concurrentReads is the number of reads that share a round trip.
-const concurrentReads = 64
+const concurrentReads = 128
 
 // responses holds what was read about some resources, so that a plan or an export need not wait for each of them in turn.
 type responses map[reference]response
@@ -42,7 +42,7 @@ func (r responses) readEach(ctx context.Context, c *client.Client, resources []R
 			defer mu.Unlock()
 			r[resource.reference()] = response{view, err}
 			done++
-			cli.ReportProgress(ctx, "%d of %d %s read so far", done, len(resources), resource.Kind.Plural)
+			cli.ReportProgress(ctx, "%s: %d of %d read so far", resource.Kind.Plural, done, len(resources))
 			return nil
 		})
 	}

@@ -76,8 +76,8 @@ func TestApplyReadsInProportionToTheFile(t *testing.T) {
 	}{
 		{"every agent", fileOfAgents(0, 450) + team, "", 451, 1 + 3},
 		{"one member", team, "", 1, 1},
-		{"agents beyond the first page", fileOfAgents(380, 450), "", 70, 1 + 70},
-		{"no permission to list", fileOfAgents(0, 70), "/v1/agents", 70, 1 + 70},
+		{"agents beyond the first page", fileOfAgents(320, 450), "", 130, 1 + 130},
+		{"no permission to list", fileOfAgents(0, 130), "/v1/agents", 130, 1 + 130},
 	} {
 		log.forbids = c.forbids
 		if out := n.mustRun(c.file, "apply", "-f", "-"); !strings.Contains(out, fmt.Sprintf(" %d unchanged", c.unchanged)) {
