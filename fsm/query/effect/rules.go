@@ -56,14 +56,17 @@ func overridesStrategy(team store.Team, step *store.AssignStep) bool {
 	return step.Strategy != "" && step.Strategy != team.Rotation.Strategy.String()
 }
 
-func overridesWeights(team store.Team, step *store.AssignStep) bool {
-	return len(team.Weights) > 0 && step.Strategy != "" && step.Strategy != store.Weighted.String()
+func overridesWeights(step *store.AssignStep) bool {
+	return step.Strategy != "" && step.Strategy != store.Weighted.String()
 }
 
 // findWeightsOverride also reports a rule that takes only some conversations, because reports then show no unfairness although
 // the members do not get their shares.
 func findWeightsOverride(s subject) *unmetCondition {
-	isOverride := func(step *store.AssignStep) bool { return step.Team == s.team.ID && overridesWeights(s.team, step) }
+	if len(s.team.Weights) == 0 {
+		return nil
+	}
+	isOverride := func(step *store.AssignStep) bool { return step.Team == s.team.ID && overridesWeights(step) }
 	for rule := range s.state.Rules.InOrder() {
 		if rule.State == store.RulePublished && hasAssignStep(rule.Live, isOverride) {
 			return describeOptionOverride(rule.ID, "strategy")
