@@ -1,6 +1,6 @@
+import { useEffect, useState } from "preact/hooks";
 import { liveNode } from "../data/api";
-import { toCliCommand } from "../data/command";
-import entries from "../data/commands.json";
+import { type CliSyntax, toCliCommand } from "../data/command";
 import { toCurlCommand } from "../data/curl";
 import type { RequestDescription } from "../data/requestDescription";
 import { interpolate, t } from "../texts";
@@ -10,6 +10,8 @@ import { Menu } from "./Menu";
 
 /** A menu that shows a change as a shell command. */
 export function CopyAsCommandMenu({ request }: { request: RequestDescription }) {
+  const [table, setTable] = useState<{ default: CliSyntax[] }>(); // too large for the initial load
+  useEffect(() => void import("../data/commands.json").then(setTable, () => undefined), []);
   return (
     <Menu
       class="button plain icon-only"
@@ -21,19 +23,19 @@ export function CopyAsCommandMenu({ request }: { request: RequestDescription }) 
         </>
       }
     >
-      {() => <ShellCommands request={request} />}
+      {() => <ShellCommands request={request} entries={table?.default} />}
     </Menu>
   );
 }
 
 /** Shows a change as both a curl and a CLI command. */
-function ShellCommands({ request }: { request: RequestDescription }) {
-  const command = toCliCommand(request, entries);
+function ShellCommands({ request, entries }: { request: RequestDescription; entries: CliSyntax[] | undefined }) {
+  const command = entries && toCliCommand(request, entries);
   return (
     <>
       <CopyableText name={t.copy.curl} text={toCurlCommand(request)} />
       {command && <CopyableText name={t.copy.rondo} text={command} />}
-      <p class="small dim">{command ? interpolate(t.copy.servers, { node: liveNode.value }) : t.copy.none}</p>
+      {entries && <p class="small dim">{command ? interpolate(t.copy.servers, { node: liveNode.value }) : t.copy.none}</p>}
     </>
   );
 }

@@ -1,11 +1,13 @@
+import { lazyScreen } from "../../components/lazyScreen";
 import type { Screen } from "../../shell/screens";
 import { t } from "../../texts";
-import { ChangeScript } from "./ChangeScript";
+
+const title = () => t.copy.script;
 
 export const screen: Screen = {
   route: "did",
-  title: () => t.copy.script,
+  title,
   permission: "self.read",
   worksWithoutDirectory: true,
-  View: ChangeScript,
+  View: lazyScreen(title, async () => (await import("./ChangeScript")).ChangeScript),
 };
