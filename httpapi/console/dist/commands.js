@@ -1,0 +1,1 @@
+export{t as default}from"./commands2.js";
