@@ -80,6 +80,7 @@ func (a *Agent) IsActiveAdmin() bool { return a.Role == RoleAdmin && !a.Suspende
 type Agents struct {
 	NamedTable[AgentID, AgentHandle, Agent]
 	names       Index[NameKey, Agent]
+	removed     Index[AgentHandle, Agent]
 	supervisors Index[AgentHandle, Agent] // supervisors and admins
 	limited     Index[AgentHandle, Agent] // agents with their own limits, or in wrap-up
 	deputies    Index[handlePair, Agent]  // deputy and absent agent
@@ -94,6 +95,7 @@ func newAgents() Agents {
 	return Agents{
 		newSoftDeleteTable(func(a *Agent) (AgentID, AgentHandle) { return a.ID, a.Handle }, func(a *Agent) bool { return a.Removed }),
 		newIndex(nameKeys, func(a *Agent) (NameKey, bool) { return NameKey{a.SortKey, a.Handle}, !a.Removed }),
+		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Removed }),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Role >= RoleSupervisor && !a.Removed }),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Limits != AgentLimits{} || a.WrapUpMs != 0 }),
 		newIndex(numberKeys[handlePair](), func(a *Agent) (handlePair, bool) {
@@ -109,6 +111,7 @@ func (t Agents) clone() Agents {
 	return Agents{
 		cloneNamedTable(t.NamedTable),
 		cloneIndex(t.names),
+		cloneIndex(t.removed),
 		cloneIndex(t.supervisors),
 		cloneIndex(t.limited),
 		cloneIndex(t.deputies),
@@ -126,11 +129,15 @@ func (t Agents) Put(row Agent) {
 		t.configuration.renew()
 	}
 	t.names.reindex(old, &row)
+	t.removed.reindex(old, &row)
 	t.supervisors.reindex(old, &row)
 	t.limited.reindex(old, &row)
 	t.deputies.reindex(old, &row)
 	t.AwaitingHandOver.reindex(old, &row)
 }
+
+// Removed returns the deleted agents.
+func (t Agents) Removed() iter.Seq[AgentHandle] { return t.removed.From(0) }
 
 // WithDeputy returns the agents who have named deputy.
 func (t Agents) WithDeputy(deputy AgentHandle) (absent []AgentHandle) {

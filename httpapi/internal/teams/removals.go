@@ -115,8 +115,9 @@ func findEvenIfDeleted(v *store.State, kind store.ResourceKind, id string) uint6
 		return handle
 	}
 	var deletedAt uint64
-	for agent := range v.Agents.All() {
-		if !agent.Removed || agent.Revision < deletedAt {
+	for removed := range v.Agents.Removed() {
+		agent := v.Agents.Find(removed)
+		if agent.Revision < deletedAt {
 			continue
 		}
 		former := findPreviousRow[store.Agent](v, store.ResourceRef{Kind: kind, Handle: uint64(agent.Handle)}, agent.Revision)
