@@ -206,6 +206,9 @@ func injectSwitchover(s *simulation, leader *simNode) {
 // injectDeadVoter keeps the leader down until a spare has its vote.
 func injectDeadVoter(s *simulation, leader *simNode) {
 	s.powerOff(leader)
-	s.await(s.ctx, "a spare to take the vote", func() bool { return !strings.Contains(s.currentVoters(s.ctx), leader.name) })
+	s.await(s.ctx, "a spare to take the vote", func() bool {
+		voters := strings.Fields(s.currentVoters(s.ctx))
+		return len(voters) >= 3 && !slices.Contains(voters, leader.name) // the demotion comes first, and leaves two
+	})
 	s.boot(leader)
 }
