@@ -109,6 +109,8 @@ func TestCaptchaOutageCostsNoLead(t *testing.T) {
 	wantProblem("connector_failing")
 	wantTexts(t, p.requireCaptcha("hush"), "!captcha_not_checked")
 	wantProblem("!connector_failing")
+	p.wantForm(t, "email=max@example.com&cf-turnstile-response=solved", http.StatusOK)
+	p.wantForm(t, "email=bot@example.com", http.StatusBadRequest) // the check is proven
 
 	p.isDown.Store(true)
 	p.wantForm(t, "email=lou@example.com", http.StatusOK)
