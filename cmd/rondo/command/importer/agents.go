@@ -28,8 +28,8 @@ type agentImporter struct {
 
 func (*agentImporter) columns() []sheet.Column { return agentColumns }
 
-// orderingKeys serialises the rows, because creation order breaks ties between equal names in a rotation.
-func (*agentImporter) orderingKeys(row) (bool, []string) { return true, nil }
+// orderingKeys returns nothing, because processAgents takes the rows one after another.
+func (*agentImporter) orderingKeys(row) (bool, []string) { return false, nil }
 
 func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (rowResult, error) {
 	doc, err := rowToDoc(catalog.Agent, r)
@@ -41,7 +41,7 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 	if err != nil {
 		return rowResult{}, err
 	}
-	existing, err := fetchPerson(ctx, to.Client, catalog.Agent.Path(), id)
+	existing, err := t.fetchAgent(ctx, to, id)
 	if err != nil {
 		return rowResult{ID: id}, err
 	}
@@ -103,6 +103,16 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 	return a, nil
 }
 
+func (t *agentImporter) fetchAgent(ctx context.Context, to importTarget, id string) (person, error) {
+	if to.grouped == nil {
+		return fetchPerson(ctx, to.Client, catalog.Agent.Path(), id)
+	}
+	if _, isKnown := t.index.agentsByID[id]; isKnown && !to.grouped.isCreated {
+		return person{}, errNotNew
+	}
+	return person{}, nil
+}
+
 // fetchRemovals returns the removals of access that a row must not undo. A new id does not hide a deleted agent, because
 // the holder of their email address could sign in.
 func (t *agentImporter) fetchRemovals(
@@ -110,7 +120,7 @@ func (t *agentImporter) fetchRemovals(
 ) (revoked.Removals, error) {
 	subject := id
 	switch {
-	case revoked.Exceptions(t.options.RestoreAccess).Include(id):
+	case to.grouped != nil, revoked.Exceptions(t.options.RestoreAccess).Include(id):
 		return nil, nil
 	case existing.deleted:
 	case existing.ID == "" && doc["email"] != nil:

@@ -67,7 +67,7 @@ func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row)
 	return t.importContact(ctx, to, r, t.identifyContact)
 }
 
-var errNotNew = errors.New("the contact exists")
+var errNotNew = errors.New("the person exists")
 
 // presumeNew looks up only national numbers. A write would not see a contact who got the number under another default country.
 func (t *contactImporter) presumeNew(ctx context.Context, c *client.Client, _ row, wanted person) (contactMatch, error) {

@@ -96,12 +96,21 @@ func savePerson(ctx context.Context, to importTarget, result rowResult, name str
 	if to.readOnly || len(result.writes) == 0 {
 		return result, nil
 	}
+	if to.grouped != nil {
+		return to.grouped.save(result)
+	}
 	warnings, err := sendWrite(ctx, to.Client, combineWrites(result.writes))
 	result.Warnings = append(result.Warnings, warnings...)
 	return result, err
 }
 
 func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite) ([]notice, error) {
+	warnings, err := sendChanges(ctx, c, write)
+	return slices.Concat(warnings...), err
+}
+
+// sendChanges returns the warnings of each change in a change set, or of a single write.
+func sendChanges(ctx context.Context, c *client.Client, write httpapi.ImportWrite) (warnings [][]notice, err error) {
 	options := []client.CallOption{client.Key(fsm.ImportKeyPrefix + rand.Text())}
 	if revision, err := strconv.ParseUint(write.IfMatch, 10, 64); err == nil {
 		options = append(options, client.IfMatch(revision))
@@ -110,11 +119,12 @@ func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite)
 		Warnings []notice
 		Changes  []struct{ Body struct{ Warnings []notice } }
 	}
-	_, err := c.Do(ctx, write.Method, write.Path, write.Body, &response, options...)
+	_, err = c.Do(ctx, write.Method, write.Path, write.Body, &response, options...)
+	isOmitted := func(warning notice) bool { return slices.Contains(omittedWarnings, warning.Code) }
 	for _, change := range response.Changes {
-		response.Warnings = append(response.Warnings, change.Body.Warnings...)
+		warnings = append(warnings, slices.DeleteFunc(change.Body.Warnings, isOmitted))
 	}
-	return slices.DeleteFunc(response.Warnings, func(warning notice) bool { return slices.Contains(omittedWarnings, warning.Code) }), err
+	return append(warnings, slices.DeleteFunc(response.Warnings, isOmitted)), err
 }
 
 // omittedWarnings are the API's warnings that an import does not pass on.

@@ -125,17 +125,18 @@ func (s importSource) run(cmd *cobra.Command, c *client.Client, out *cli.Printer
 		return err
 	}
 	defer end()
-	if _, isSerial := t.(*onboardingImporter); isSerial && !s.dryRun {
-		to.Client = c // each row would be a batch, with a connection of its own
-	}
 	jobs, order := make(chan rowJob), make(chan rowJob, 4*workers)
 	var workerGroup sync.WaitGroup
-	for range workers {
-		workerGroup.Go(func() {
-			for j := range jobs {
-				s.processJob(ctx, stop, to, t, j)
-			}
-		})
+	if agents, ok := t.(*onboardingImporter); ok {
+		workerGroup.Go(func() { s.processAgents(ctx, stop, to, c, agents, jobs) })
+	} else {
+		for range workers {
+			workerGroup.Go(func() {
+				for j := range jobs {
+					s.processJob(ctx, stop, to, t, j)
+				}
+			})
+		}
 	}
 	var failed error
 	workerGroup.Go(func() {

@@ -17,6 +17,8 @@ type importTarget struct {
 	// cluster, so no write may be sent.
 	readOnly bool
 	isDryRun bool
+
+	grouped *groupedAgent // set if the row's agent is created together with others, so that the row sends no request
 }
 
 // openTarget returns the target for the rows. A dry run on a copy differs from a real run only in its
