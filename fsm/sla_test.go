@@ -62,6 +62,9 @@ func TestQueuePositionsAndBacklog(t *testing.T) {
 	h.setUpTeam(1, store.RotationSettings{})
 	for i := range 200 {
 		h.state.Seq += random.Uint64N(200) // spread the queue over many blocks
+		if i == 100 {
+			h.state.Seq += 1 << 44 // as a restore does
+		}
 		h.mustApply(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Priority: uint8(random.IntN(3) * 4)})
 		if i%7 == 6 {
 			h.mustApply(CloseConversation{store.ConversationID(fmt.Sprint("c", i-3))})

@@ -184,7 +184,8 @@ func namedOrder[ID ~string, H numeric]() []keyOrder {
 var keyOrders = slices.Concat(
 	namedOrder[AgentID, AgentHandle](), namedOrder[GroupID, GroupHandle](), namedOrder[TeamID, TeamHandle](), namedOrder[InboxID, InboxHandle](),
 	namedOrder[ContactID, ContactHandle](), namedOrder[ConversationID, ConversationHandle](), namedOrder[ScheduleID, ScheduleHandle](),
-	namedOrder[RuleID, RuleHandle](), namedOrder[ViewID, ViewHandle](), numberOrder[OfferHandle](), numberOrder[RunHandle](), numberOrder[handlePair](), numberOrder[teamInboxKey](), numberOrder[queueBlock](),
+	namedOrder[RuleID, RuleHandle](), namedOrder[ViewID, ViewHandle](), numberOrder[OfferHandle](),
+	numberOrder[RunHandle](), numberOrder[handlePair](), numberOrder[teamInboxKey](),
 	numberOrder[InboxListHandle](), numberOrder[RecipientHash](), numberOrder[defaultChannelsKey](), waitOrders,
 	namedOrder[AccountID, AccountHandle](), accountOrders,
 	conversationOrders, contactOrders, teamOrders, settingOrders, innerOrders, entryOrders, retentionOrders)

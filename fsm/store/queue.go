@@ -100,19 +100,13 @@ func (p QueueKey) Precedes(other QueueKey) bool {
 	return p.Compare(other) < 0
 }
 
-// A queueBlock identifies a run of neighbouring positions in a queue: the team, the urgency and
-// the high bits of the sequence number. Blocks sort in serving order. Counting whole blocks
-// finds a position without visiting every conversation ahead of it.
-type queueBlock uint64
+// commandsPerBlock is the span of a block: a run of neighbouring positions in a queue. Counting whole blocks finds a position
+// without visiting every conversation ahead of it.
+const commandsPerBlock = 256
 
-const (
-	blockSeqBits    = 10 // a block spans 1024 commands
-	blockNumberBits = 28
-)
-
-func (c *Conversation) queueBlock() queueBlock {
-	number := min(c.Assignment.QueueSeq>>blockSeqBits, 1<<blockNumberBits-1)
-	return queueBlock(uint64(c.Assignment.Team)<<32 | uint64(MaxPriority-c.Priority)<<blockNumberBits | number)
+// block returns the first position of p's block.
+func (p QueueKey) block() QueueKey {
+	return QueueKey{Team: p.Team, urgency: p.urgency, seq: p.seq - p.seq%commandsPerBlock}
 }
 
 // QueuePosition returns the position of c in its team's queue, from 1, or 0 if it is not queued.
@@ -120,10 +114,9 @@ func (s *State) QueuePosition(c *Conversation) int {
 	if c.Assignment.State != StateWaiting {
 		return 0
 	}
-	block, own := c.queueBlock(), c.QueueKey()
-	position := int(s.Conversations.backlog.blocks.sum(block>>32<<32, block))
-	start := QueueKey{Team: own.Team, urgency: own.urgency, seq: uint64(block) % (1 << blockNumberBits) << blockSeqBits}
-	s.Conversations.Queues.Each(start, func(at QueueKey) bool {
+	own := c.QueueKey()
+	position := int(s.Conversations.backlog.blocks.sum(QueueKey{Team: own.Team}, own.block()))
+	s.Conversations.Queues.Each(own.block(), func(at QueueKey) bool {
 		position++
 		return at.Compare(own) < 0
 	})
@@ -218,7 +211,7 @@ func (r ManualHandling) HeldAlertSeconds() int64 {
 // backlogIndexes holds the indexes that summarise unfinished conversations by team and inbox.
 type backlogIndexes struct {
 	unassignedAge Index[unassignedAgeKey, Conversation]
-	blocks        Counter[queueBlock, Conversation]
+	blocks        Counter[QueueKey, Conversation]
 }
 
 // A teamInboxKey is a team and an inbox, which together decide who can see a conversation.
@@ -254,7 +247,9 @@ func newBacklogIndexes() backlogIndexes {
 		newIndex(unassignedAgeKeys, func(c *Conversation) (unassignedAgeKey, bool) {
 			return unassignedAgeKey{c.teamInboxKey(), c.Assignment.SinceMs, c.Handle}, c.AwaitsAgent()
 		}),
-		newCounter(func(c *Conversation) (queueBlock, bool) { return c.queueBlock(), c.Assignment.State == StateWaiting }),
+		newPackedCounter(queueKeys, func(c *Conversation) (QueueKey, bool) {
+			return c.QueueKey().block(), c.Assignment.State == StateWaiting
+		}),
 	}
 }
 

@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/fsm/btree"
 
 // A Counter counts a table's rows by a key that a pure function derives from each row. Like an
 // Index, it is derived and never stored.
-type Counter[K numeric, V any] interface {
+type Counter[K comparable, V any] interface {
 	// Count returns how many rows have the key.
 	Count(key K) uint32
 
@@ -21,22 +21,27 @@ type Counter[K numeric, V any] interface {
 	reindex(old, row *V)
 }
 
-type counter[K numeric, V any] struct {
-	counts btree.Map[NumberKey, uint64]
-	of     func(*V) (K, bool) // false: the row is not counted
+type counter[K comparable, V any] struct {
+	counts  btree.Map[NumberKey, uint64]
+	packing *indexPacking[K, NumberKey]
+	of      func(*V) (K, bool) // false: the row is not counted
 }
 
 func newCounter[K numeric, V any](of func(*V) (K, bool)) Counter[K, V] {
-	return &counter[K, V]{btree.NewMap[NumberKey, uint64](numbersOrder, nil), of}
+	return newPackedCounter(numberKeys[K](), of)
 }
 
-func cloneCounter[K numeric, V any](t Counter[K, V]) Counter[K, V] {
+func newPackedCounter[K comparable, V any](p indexPacking[K, NumberKey], of func(*V) (K, bool)) Counter[K, V] {
+	return &counter[K, V]{btree.NewMap[NumberKey, uint64](numbersOrder, nil), &p, of}
+}
+
+func cloneCounter[K comparable, V any](t Counter[K, V]) Counter[K, V] {
 	source := t.(*counter[K, V])
-	return &counter[K, V]{source.counts.Copy(), source.of}
+	return &counter[K, V]{source.counts.Copy(), source.packing, source.of}
 }
 
 func (t *counter[K, V]) Count(key K) uint32 {
-	n, _ := t.counts.Get(NumberKeyOf(key))
+	n, _ := t.counts.Get(t.packing.pack(key))
 	return uint32(n)
 }
 
@@ -44,16 +49,21 @@ func (t *counter[K, V]) Len() int { return t.counts.Len() }
 
 func (t *counter[K, V]) Keys() []K {
 	keys := make([]K, 0, t.Len())
-	t.counts.Ascend(NumberKey{}, false, func(key NumberKey, _ uint64) bool { keys = append(keys, K(key.a)); return true })
+	t.counts.Ascend(NumberKey{}, false, func(key NumberKey, _ uint64) bool {
+		keys = append(keys, t.packing.unpack(key))
+		return true
+	})
 	return keys
 }
 
 func (t *counter[K, V]) sum(from, before K) (n uint32) {
-	t.counts.Ascend(NumberKeyOf(from), true, func(key NumberKey, count uint64) bool {
-		if K(key.a) < before {
+	end := t.packing.pack(before)
+	t.counts.Ascend(t.packing.pack(from), true, func(key NumberKey, count uint64) bool {
+		isBefore := key.less(end)
+		if isBefore {
 			n += uint32(count)
 		}
-		return K(key.a) < before
+		return isBefore
 	})
 	return n
 }
@@ -72,12 +82,12 @@ func (t *counter[K, V]) reindex(old, row *V) {
 	}
 	if had {
 		if n := t.Count(before) - 1; n > 0 {
-			t.counts.Set(NumberKeyOf(before), uint64(n))
+			t.counts.Set(t.packing.pack(before), uint64(n))
 		} else {
-			t.counts.Delete(NumberKeyOf(before))
+			t.counts.Delete(t.packing.pack(before))
 		}
 	}
 	if has {
-		t.counts.Set(NumberKeyOf(after), uint64(t.Count(after)+1))
+		t.counts.Set(t.packing.pack(after), uint64(t.Count(after)+1))
 	}
 }
