@@ -13,19 +13,38 @@ type CalendarOwner struct {
 	Colleagues  []string // the names of the other agents
 }
 
+// A parsedOwner has the names of the colleagues in the forms that every event is compared with.
+type parsedOwner struct {
+	CalendarOwner
+	colleagues []colleagueName
+}
+
+type colleagueName struct {
+	words       []string
+	full, first phrase
+}
+
+func parseOwner(owner CalendarOwner) parsedOwner {
+	parsed := parsedOwner{CalendarOwner: owner}
+	for _, name := range owner.Colleagues {
+		parsed.colleagues = append(parsed.colleagues, colleagueName{splitWords(name), parsePhrase(name), firstName(name)})
+	}
+	return parsed
+}
+
 // remarkStart matches the start of a remark after a title, as in "OOO - dentist".
 var remarkStart = regexp.MustCompile(` [-–—] |[:(,]`)
 
 // namesOnlyColleague reports whether words have a colleague's name or first name, and not the owner's.
 // A first name that they share stands for the owner, unless the rest of the colleague's name follows.
-func (o CalendarOwner) namesOnlyColleague(words []string) bool {
+func (o parsedOwner) namesOnlyColleague(words []string) bool {
 	own := splitWords(o.Name)
 	if len(own) > 0 && containsAll(words, own) {
 		return false
 	}
 	named := len(own) > 0 && slices.Contains(words, own[0])
-	return slices.ContainsFunc(o.Colleagues, func(colleague string) bool {
-		name := splitWords(colleague)
+	return slices.ContainsFunc(o.colleagues, func(colleague colleagueName) bool {
+		name := colleague.words
 		if len(name) == 0 || containsAll(own, name) || !slices.Contains(words, name[0]) {
 			return false
 		}

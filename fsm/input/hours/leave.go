@@ -75,7 +75,8 @@ func (f Feed) ReadTeam(rule *LeaveRule, o ReadOptions) ([]ReadEvent, error) {
 
 // ReadOwn is ReadTeam for the calendar of one person, who is the only member in rule.
 func (f Feed) ReadOwn(owner CalendarOwner, rule *LeaveRule, o ReadOptions) ([]ReadEvent, error) {
-	return f.read(o, func(e *calendarEvent) ReadEvent { return ReadEvent{Verdict: rule.judgeOwnEvent(e, owner, f.zone)} })
+	parsed := parseOwner(owner)
+	return f.read(o, func(e *calendarEvent) ReadEvent { return ReadEvent{Verdict: rule.judgeOwnEvent(e, parsed, f.zone)} })
 }
 
 func (f Feed) read(o ReadOptions, judge func(*calendarEvent) ReadEvent) (list []ReadEvent, skipped error) {
@@ -335,7 +336,7 @@ func hasNamesakes(named []personName) bool {
 }
 
 // judgeOwnEvent judges an event in a personal calendar, which also has meetings about leave, and the absences of colleagues.
-func (r *LeaveRule) judgeOwnEvent(e *calendarEvent, owner CalendarOwner, zone *time.Location) Verdict {
+func (r *LeaveRule) judgeOwnEvent(e *calendarEvent, owner parsedOwner, zone *time.Location) Verdict {
 	t := r.readTitle(e)
 	title, named := t.words, t.named
 	if verdict := r.ruleOut(e, t); verdict != "" {
@@ -365,9 +366,9 @@ func (r *LeaveRule) judgeOwnEvent(e *calendarEvent, owner CalendarOwner, zone *t
 
 // isColleagues reports whether an event that does not name the owner in full is a colleague's absence. head is the title without
 // its remark. A mark for leave is believed unless the event is plainly about the colleague.
-func (r *LeaveRule) isColleagues(e *calendarEvent, owner CalendarOwner, head phrase, named []personName) bool {
+func (r *LeaveRule) isColleagues(e *calendarEvent, owner parsedOwner, head phrase, named []personName) bool {
 	title := parsePhrase(e.name)
-	if organizer, isInvitation := e.otherOrganizer(owner); isInvitation && !title.hasAny(r.include) {
+	if organizer, isInvitation := e.otherOrganizer(owner.CalendarOwner); isInvitation && !title.hasAny(r.include) {
 		namesOrganizer := slices.ContainsFunc(organizer, func(word string) bool { return slices.Contains(splitWords(e.name), word) })
 		if !e.isMarkedAsLeave() || title.hasLeaveWord() || namesOrganizer {
 			return true
@@ -386,14 +387,13 @@ func (r *LeaveRule) isColleagues(e *calendarEvent, owner CalendarOwner, head phr
 }
 
 // isJustColleagueOnLeave reports whether a title has words for leave, a colleague's name or first name, and nothing else.
-func (o CalendarOwner) isJustColleagueOnLeave(text string) bool {
+func (o parsedOwner) isJustColleagueOnLeave(text string) bool {
 	title := parsePhrase(text)
 	subject := title.subject(nil)
 	if !title.hasLeaveWord() || len(subject) == 0 || containsAll(parsePhrase(o.Name), subject) {
 		return false
 	}
-	return slices.ContainsFunc(o.Colleagues, func(colleague string) bool {
-		name := parsePhrase(colleague)
-		return len(name) == len(subject) && subject.hasName(name) || slices.Equal(subject, firstName(colleague))
+	return slices.ContainsFunc(o.colleagues, func(name colleagueName) bool {
+		return len(name.full) == len(subject) && subject.hasName(name.full) || slices.Equal(subject, name.first)
 	})
 }
