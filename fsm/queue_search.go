@@ -76,22 +76,22 @@ func (q queueLineSearch) agents(s *store.State) iter.Seq[store.AgentHandle] {
 // which agents could take it.
 type queueLineFilter struct {
 	queueLineSearch
-	byKind    map[store.QueueLineKind][]store.AbilitySet
-	kind      store.QueueLineKind // of the previous head
-	abilities []store.AbilitySet  // byKind[kind]
+	byKind map[store.QueueLineKind][]store.AgentHandle
+	kind   store.QueueLineKind // of the previous head
+	takers []store.AgentHandle // byKind[kind]
 
 	agentsRead, comparisons int
 }
 
 func (f *queueLineFilter) admits(s *store.State, head *store.QueueLineHead) bool {
 	if f.byKind == nil || head.Kind != f.kind {
-		f.kind, f.abilities = head.Kind, f.abilitiesFor(s, head.Kind)
+		f.kind, f.takers = head.Kind, f.findTakers(s, head.Kind)
 	}
-	f.comparisons += len(f.abilities)
-	return slices.ContainsFunc(f.abilities, func(a store.AbilitySet) bool { return a.MayMeetRequirement(head) })
+	f.comparisons += len(f.takers)
+	return slices.ContainsFunc(f.takers, func(agent store.AgentHandle) bool { return s.Agents.Abilities.MayTake(agent, head) })
 }
 
-func (f *queueLineFilter) abilitiesFor(s *store.State, kind store.QueueLineKind) []store.AbilitySet {
+func (f *queueLineFilter) findTakers(s *store.State, kind store.QueueLineKind) []store.AgentHandle {
 	takers, known := f.byKind[kind]
 	if known {
 		return takers
@@ -100,11 +100,11 @@ func (f *queueLineFilter) abilitiesFor(s *store.State, kind store.QueueLineKind)
 	for agent := range f.agents(s) {
 		f.agentsRead++
 		if f.canTake(sample, agent) {
-			takers = append(takers, s.AbilitiesOf(s.Agents.Find(agent)))
+			takers = append(takers, agent)
 		}
 	}
 	if f.byKind == nil {
-		f.byKind = map[store.QueueLineKind][]store.AbilitySet{}
+		f.byKind = map[store.QueueLineKind][]store.AgentHandle{}
 	}
 	f.byKind[kind] = takers
 	return takers
@@ -117,10 +117,19 @@ func newEligibleLineSearch(s *store.State, team store.Team, agent store.AgentHan
 		m, member := s.Members.Lookup(team.Handle, agent)
 		return member && m.Verdict == rotation.Eligible
 	}
-	if team.AutoAssignOff || !hasQueuedOverrides(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.HasEligible(team.Handle)) {
+	hasOverrides := hasQueuedOverrides(s, team.Handle) // otherwise the search asks only about eligible members
+	if team.AutoAssignOff || !hasOverrides && (agent != 0 && !eligible(agent) || !s.Members.HasEligible(team.Handle)) {
 		return queueLineSearch{}, false
 	}
+	var asked *store.Conversation // a filter asks every member about the same one
+	var criteria assigneeCriteria
 	return queueLineSearch{team: team.Handle, agent: agent, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return (c.PolicyOverride() != store.PolicyOverride{} || eligible(agent)) && isEligibleFor(s, team, c, agent)
+		if hasOverrides && c.PolicyOverride() == (store.PolicyOverride{}) && !eligible(agent) {
+			return false
+		}
+		if c != asked {
+			asked, criteria = c, assigneeCriteriaOf(s, team.Handle, c)
+		}
+		return criteria.isEligible(&team, c, agent)
 	}}, true
 }

@@ -64,14 +64,19 @@ func (tx *Tx) recheckMember(t store.Timer, trigger store.EventType) {
 // isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the
 // caller must have checked the agent's stored verdict.
 func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
-	if c.WasOffered(agent) || !assigneeCriteriaOf(s, team.Handle, c).allowsWithCapacity(agent) {
+	return assigneeCriteriaOf(s, team.Handle, c).isEligible(&team, c, agent)
+}
+
+// isEligible is isEligibleFor for a caller that already has the criteria of c.
+func (d assigneeCriteria) isEligible(team *store.Team, c *store.Conversation, agent store.AgentHandle) bool {
+	if c.WasOffered(agent) || !d.allowsWithCapacity(agent) {
 		return false
 	}
 	if c.PolicyOverride() == (store.PolicyOverride{}) {
 		return true
 	}
-	m, seated := s.Members.Lookup(team.Handle, agent)
-	return seated && s.VerdictUnderOverride(c.PolicyOverride().ApplyTo(team), c, m) == rotation.Eligible
+	m, seated := d.state.Members.Lookup(team.Handle, agent)
+	return seated && d.state.VerdictUnderOverride(c.PolicyOverride().ApplyTo(*team), c, m) == rotation.Eligible
 }
 
 // conversationRing is a ring with verdicts for one specific conversation.
@@ -160,6 +165,7 @@ type assigneeCriteria struct {
 	state *store.State
 	text  string
 	needs []store.RequirementPart
+	mask  store.AbilityMask // of the requirement
 
 	isAtCapacity func(agent store.AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
 }
@@ -180,7 +186,7 @@ func assigneeCriteriaOf(s *store.State, team store.TeamHandle, c *store.Conversa
 		needs = append(needs, inboxListCriterion(s, serving, team))
 	}
 	store.SortRequirementParts(needs)
-	d.text, d.needs = store.FormatRequirementParts(needs), needs
+	d.text, d.needs, d.mask = store.FormatRequirementParts(needs), needs, requires.Mask()
 	if c.NeedsAccount() { // not in the text, so that tickets share the cursor of other conversations
 		d.needs = append(needs, accountCriterion(s, c))
 	}
@@ -216,6 +222,9 @@ var noAgent store.Agent
 func (d assigneeCriteria) verdictFor(agent store.AgentHandle) rotation.Verdict {
 	if len(d.needs) == 0 {
 		return rotation.Eligible
+	}
+	if d.needs[0].Verdict == rotation.Requirement && d.state.Agents.Abilities.Lacks(agent, d.mask) { // an inbox's lists come first
+		return rotation.Requirement
 	}
 	row := cmp.Or(d.state.Agents.Find(agent), &noAgent)
 	for _, a := range d.needs {

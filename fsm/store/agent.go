@@ -86,6 +86,7 @@ type Agents struct {
 	deputies    Index[handlePair, Agent]  // deputy and absent agent
 
 	AwaitingHandOver Index[AgentHandle, Agent]
+	Abilities        *AgentAbilities
 
 	changes       *ChangeLog
 	configuration *ConfigurationVersion
@@ -102,6 +103,7 @@ func newAgents() Agents {
 			return handlePair(packPair(uint32(a.Presence.Deputy), uint32(a.Handle))), a.Presence.Deputy != 0
 		}),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.AwaitsHandOver }),
+		new(AgentAbilities),
 		nil,
 		nil,
 	}
@@ -116,6 +118,7 @@ func (t Agents) clone() Agents {
 		cloneIndex(t.limited),
 		cloneIndex(t.deputies),
 		cloneIndex(t.AwaitingHandOver),
+		new(*t.Abilities),
 		nil,
 		nil,
 	}
@@ -134,6 +137,7 @@ func (t Agents) Put(row Agent) {
 	t.limited.reindex(old, &row)
 	t.deputies.reindex(old, &row)
 	t.AwaitingHandOver.reindex(old, &row)
+	t.Abilities.reindex(old, &row)
 }
 
 // Removed returns the deleted agents.

@@ -123,10 +123,17 @@ type Balance struct {
 
 // FindBalance returns the index of the agent's balance, and whether there is one.
 func FindBalance(balances []Balance, agent AgentHandle) (at int, found bool) {
-	for n := len(balances); n > 1; n -= n / 2 { // without a callback or an unpredictable branch, because every member is looked up
+	n := len(balances)
+	if n == 0 || agent < balances[0].Agent || agent > balances[n-1].Agent {
+		return 0, false
+	}
+	// Handles are distinct, so only the gaps between them leave a choice. Agents who were imported together have none.
+	at = max(0, n-1-int(balances[n-1].Agent-agent))
+	n = min(n, int(agent-balances[0].Agent)+1) - at
+	for ; n > 1; n -= n / 2 { // without a callback or an unpredictable branch, because every member is looked up
 		at += n / 2 * int(BoolToBit(balances[at+n/2].Agent <= agent))
 	}
-	return at, at < len(balances) && balances[at].Agent == agent
+	return at, balances[at].Agent == agent
 }
 
 // HasRoomForRestrictedCursor reports whether a new restricted cursor can be stored beside the existing ones.

@@ -70,6 +70,7 @@ type Members struct {
 	ofAgent  Index[agentTeamKey, Member]
 	draining Index[MemberKey, Member]
 	Skipping Index[MemberKey, Member]
+	settling Index[MemberKey, Member]
 
 	changes       *ChangeLog
 	configuration *ConfigurationVersion
@@ -113,6 +114,8 @@ func newMembers() Members {
 			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.Draining }),
 		newIndex(memberKeys,
 			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.Skips }),
+		newIndex(memberKeys,
+			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.SettledMs != 0 }),
 		nil,
 		nil,
 	}
@@ -146,6 +149,7 @@ func (t Members) clone() Members {
 		cloneIndex(t.ofAgent),
 		cloneIndex(t.draining),
 		cloneIndex(t.Skipping),
+		cloneIndex(t.settling),
 		nil,
 		nil,
 	}
@@ -169,6 +173,7 @@ func (t Members) reindex(old, row *Member) {
 	t.ofAgent.reindex(old, row)
 	t.draining.reindex(old, row)
 	t.Skipping.reindex(old, row)
+	t.settling.reindex(old, row)
 }
 
 // Lookup returns the agent's membership of the team.

@@ -71,6 +71,7 @@ type QueueLineHead struct {
 type LineSummary struct {
 	Kind  QueueLineKind
 	needs [4]abilityHash // the first ones of the requirement; 0: no more
+	mask  AbilityMask
 
 	baseLanguage, namedLanguage abilityHash // if the first need is a language
 	regionGroup                 abilityHash // if the next need is a region
@@ -99,6 +100,7 @@ func hashAbility(name string, level uint8) abilityHash {
 
 func (c *Conversation) lineSummary() LineSummary {
 	summary, n := LineSummary{Kind: QueueLineKind{c.Inbox, c.RepliesTo.Inbox, c.PolicyOverride()}}, 0
+	summary.mask = c.EffectiveRequirement().Mask()
 	for _, need := range c.EffectiveRequirement().Parts() {
 		if need.Name == "language" {
 			summary.baseLanguage, summary.namedLanguage = hashBaseLanguage(need.Value), hashNamedLanguage(need.Value)
@@ -119,9 +121,15 @@ func (c *Conversation) lineSummary() LineSummary {
 // An AbilitySet holds an agent's languages, regions and skills, as sorted hashes.
 type AbilitySet []abilityHash
 
-// AbilitySetOf returns the abilities of an agent.
-func AbilitySetOf(agent *Agent) AbilitySet {
-	list := make(AbilitySet, 0, len(agent.Languages)+len(agent.Regions)+len(agent.Skills)+len(agent.SkillLevels))
+// abilitySetOf returns the abilities of an agent, with the other spellings of their languages and regions.
+func abilitySetOf(agent *Agent) AbilitySet {
+	var list AbilitySet
+	for _, language := range agent.Languages {
+		list = append(list, hashBaseLanguage(language), hashNamedLanguage(language))
+	}
+	for _, region := range agent.Regions {
+		list = append(list, hashRegionGroup(region))
+	}
 	for _, names := range [...][]string{agent.Languages, agent.Regions, agent.Skills} {
 		for _, name := range names {
 			list = append(list, hashAbility(name, 1))
@@ -134,9 +142,9 @@ func AbilitySetOf(agent *Agent) AbilitySet {
 	return list
 }
 
-// MayMeetRequirement reports whether the agent may meet the requirement of a line. Invariant: it is true if
+// mayMeetRequirement reports whether the agent may meet the requirement of a line. Invariant: it is true if
 // they do. It is seldom true otherwise.
-func (a AbilitySet) MayMeetRequirement(head *QueueLineHead) bool {
+func (a AbilitySet) mayMeetRequirement(head *QueueLineHead) bool {
 	needs := head.needs
 	if _, hasRegion := slices.BinarySearch(a, head.regionGroup); hasRegion && head.regionGroup != 0 {
 		needs[min(head.baseLanguage, 1)] = 0 // the region follows the language, if there is one

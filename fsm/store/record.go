@@ -209,10 +209,15 @@ func (s *State) PausedMembersFor(team Team, c *Conversation, everyone bool) []Ag
 	var members []AgentHandle
 	stored := c.PolicyOverride() == PolicyOverride{} // the turn goes by the stored verdicts
 	if everyone {
+		var capacity Capacity // as isAtCapacity reads it
+		if row := s.Teams.Find(team.Handle); row != nil && !team.Rotation.IgnoreCapacity {
+			capacity = row.Capacity
+		}
 		for seat := range s.Members.Ring(team.Handle).After(rotation.Key{}) {
 			agent := AgentHandle(seat.Agent)
-			if c.WasOffered(agent) || !s.CanHaveTicket(c, agent) || (!stored || seat.Verdict != rotation.Eligible) &&
-				rotation.Judge(s.Agents.Find(agent).Presence.Status, team.Rotation.AssignTo) == rotation.Eligible {
+			mayBePaused := (!stored || seat.Verdict != rotation.Eligible && !s.isStillFull(team.Handle, capacity, seat)) &&
+				rotation.Judge(s.Agents.Find(agent).Presence.Status, team.Rotation.AssignTo) == rotation.Eligible
+			if mayBePaused || c.WasOffered(agent) || !s.CanHaveTicket(c, agent) {
 				members = append(members, agent) // the others are not worth reading
 			}
 		}
@@ -233,6 +238,15 @@ func (s *State) PausedMembersFor(team Team, c *Conversation, everyone bool) []Ag
 		}
 		return !verdict.EndsByTimer()
 	}))
+}
+
+// isStillFull reports whether a member who is stored as AtCapacity has reached the team's limit, and no dwell time comes before
+// that verdict. In a team with a queue, that is true of most members, and is much cheaper to find out than their verdicts.
+func (s *State) isStillFull(team TeamHandle, capacity Capacity, seat rotation.Seat) bool {
+	agent := AgentHandle(seat.Agent)
+	limit := capacity.LimitFor(agent)
+	isFull := seat.Verdict == rotation.AtCapacity && limit > 0 && s.OpenConversationLoad(LoadKey{Agent: agent, Team: team}) >= limit
+	return isFull && !s.Members.settling.Has(MemberKey{team, agent})
 }
 
 // Names returns the API names of the override's strategy and policy, or "" for the team's own.

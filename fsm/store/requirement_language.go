@@ -81,23 +81,3 @@ func hashBaseLanguage(tag string) abilityHash {
 
 // hashNamedLanguage is the same for all names of a language. Its prefix keeps it apart from the hashes of hashBaseLanguage.
 func hashNamedLanguage(text string) abilityHash { return hashBaseLanguage("=" + tagOfLanguage(text)) }
-
-// AbilitiesOf is like AbilitySetOf, but also has the other spellings of languages and regions.
-func (s *State) AbilitiesOf(agent *Agent) AbilitySet {
-	set := AbilitySetOf(agent)
-	if s.matchesLanguageVariants() {
-		for _, language := range agent.Languages {
-			set = append(set, hashBaseLanguage(language))
-			if s.readsLanguageNames() {
-				set = append(set, hashNamedLanguage(language))
-			}
-		}
-	}
-	if s.MatchesRegionSpellings() {
-		for _, region := range agent.Regions {
-			set = append(set, hashRegionGroup(region))
-		}
-	}
-	slices.Sort(set)
-	return set
-}
