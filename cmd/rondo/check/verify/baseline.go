@@ -135,6 +135,7 @@ func (v *Verifier) loadBaselineConversation(from baselineConversation) {
 	c := &conversation{Routing: from.Routing, id: from.ID, inbox: from.Inbox, team: from.Team, requires: from.Requires, fullHistory: true,
 		decided: true, assignee: from.Assignee, offeredTo: from.OfferedTo, tried: from.Tried, avoid: from.TakenFrom,
 		offeredInLap: map[string]bool{}, lapEndsMs: from.NextLapMs}
+	c.needs = c.requires.neededAbilities()
 	c.mayBePassedOver = c.avoid != "" && v.mayHave(putBackInPlace)
 	v.conversations[c.id] = c
 	for _, id := range from.Declined {
@@ -164,6 +165,7 @@ func (v *Verifier) loadBaselineTeam(t *team, from baselineTeam, totals []baselin
 		loadBaselineMember(t.members[listed.Agent], listed)
 	}
 	clear(t.balances)
+	clear(t.balancedFor)
 	for _, c := range from.Cursors {
 		at := ringPosition{c.Agent, 2 * c.Before, c.Slot, max(c.Slots, 1)}
 		if c.Seated {

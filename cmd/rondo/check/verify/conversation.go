@@ -12,8 +12,9 @@ type conversation struct {
 	id, inbox, team string
 	contact         string // "": unknown
 	requires        Requirement
-	fullHistory     bool   // everything since it was opened or reopened is known
-	routedAt        uint64 // the number of the event that Routing is from; 0: a baseline
+	needs           abilityMask // of requires
+	fullHistory     bool        // everything since it was opened or reopened is known
+	routedAt        uint64      // the number of the event that Routing is from; 0: a baseline
 	assignmentOrigin
 
 	// Who has, was offered or has had the conversation.
@@ -63,6 +64,7 @@ func (v *Verifier) applyRoutingEvent(e *Event) {
 	queue, previous := c.dequeue(), *c
 	c.Routing, c.requires, c.inbox, c.team = *d.Routing, d.Requires, d.Inbox, d.Team
 	c.routedAt, c.contact = d.Number, d.Contact
+	c.needs = c.requires.neededAbilities()
 	if d.Decision != nil {
 		v.applyDecision(e, c, &previous)
 	} else if c.Status != "open" {

@@ -37,6 +37,12 @@ func (l *subqueue) Pop() any {
 	return nil
 }
 
+// A maskedSubqueue has the abilities that a subqueue needs beside it, so that a search reads only those that a member may take.
+type maskedSubqueue struct {
+	needs abilityMask
+	*subqueue
+}
+
 // compare orders conversations by priority, then age.
 func (c *conversation) compare(other *conversation) int {
 	return cmp.Or(cmp.Compare(other.Priority, c.Priority), cmp.Compare(c.QueuedAt, other.QueuedAt))
@@ -50,6 +56,7 @@ func (v *Verifier) enqueue(c *conversation) {
 	}
 	if c.queue.subqueues[c.subqueueKey] == nil {
 		c.queue.subqueues[c.subqueueKey] = new(subqueue)
+		c.queue.masked = append(c.queue.masked, maskedSubqueue{c.needs, c.queue.subqueues[c.subqueueKey]})
 	}
 	heap.Push(c.queue.subqueues[c.subqueueKey], c)
 }
@@ -58,15 +65,18 @@ func (v *Verifier) enqueue(c *conversation) {
 func (c *conversation) dequeue() *team {
 	t := c.queue
 	if c.queue = nil; t != nil {
-		if heap.Remove(t.subqueues[c.subqueueKey], c.heapIndex); t.subqueues[c.subqueueKey].Len() == 0 {
+		line := t.subqueues[c.subqueueKey]
+		heap.Remove(line, c.heapIndex)
+		if line.Len() == 0 {
 			delete(t.subqueues, c.subqueueKey)
+			t.masked = slices.DeleteFunc(t.masked, func(l maskedSubqueue) bool { return l.subqueue == line })
 		}
 	}
 	return t
 }
 
 // firstQueuedFor returns the first queued conversation that m is certain to be eligible for, or nil. If
-// before is not nil, it considers only those ahead of it. known is false if there may be others.
+// before is not nil, it considers only those ahead of it. known is then false if there may be others.
 // With lastSlot, the drain limit is no excuse for a conversation that needs a slot.
 func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool) (first *conversation, known bool) {
 	t := m.team
@@ -79,8 +89,16 @@ func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool
 	// A rate window that has just passed counts once the agent's timers have fired.
 	fired := before != nil && v.last.Data.Decision.Trigger == "window.passed"
 	known = t.queueKnown
-	for _, l := range t.subqueues {
-		w := (*l)[0]
+	takesOnlyOverrides := len(t.subqueues) > 1 && v.eligibilityOf(m, &conversation{team: t.id}).certain != 0
+	for _, l := range t.masked {
+		if m.lacksAny(l.needs) {
+			continue
+		}
+		w := (*l.subqueue)[0]
+		isBehindFirst := first != nil && cmp.Or(w.compare(first), cmp.Compare(w.id, first.id)) > 0
+		if isBehindFirst && before == nil || takesOnlyOverrides && w.Override == (Override{}) {
+			continue
+		}
 		isPassedOver := w.mayBePassedOver && w.avoid == m.id
 		if before != nil && (w.compare(before) >= 0 || isPassedOver) {
 			continue
@@ -90,8 +108,7 @@ func (v *Verifier) firstQueuedFor(m *member, before *conversation, lastSlot bool
 			s.possible &^= skipDrainAllowance
 		}
 		known = known && (s.certain != 0 || s.unknown == 0)
-		if s.certain|s.possible|s.unknown == 0 && (fired || s.ended&skipRateLimited == 0) &&
-			(first == nil || cmp.Or(w.compare(first), cmp.Compare(w.id, first.id)) < 0) {
+		if s.certain|s.possible|s.unknown == 0 && (fired || s.ended&skipRateLimited == 0) && !isBehindFirst {
 			first = w
 		}
 	}

@@ -40,10 +40,17 @@ func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 // slotsInSkipOrder returns the members in the order in which the decision skips them. If everyone is
 // skipped in a ring without a cursor, any order is right.
 func (x *turnCheck) slotsInSkipOrder() []ringSlot {
-	positionOf := func(s ringSlot) uint { // those who are not listed come last
-		return uint(slices.IndexFunc(x.d.Skipped, func(skip Skip) bool { return skip.Agent == s.id }))
+	slots := x.t.slotsAfter(x.key, ringPosition{}, false)
+	unlisted := slots
+	for _, skip := range x.d.Skipped {
+		if at := slices.IndexFunc(unlisted, func(s ringSlot) bool { return s.id == skip.Agent }); at >= 0 {
+			listed := unlisted[at]
+			copy(unlisted[1:], unlisted[:at])
+			unlisted[0] = listed
+			unlisted = unlisted[1:]
+		}
 	}
-	return slices.SortedStableFunc(slices.Values(x.t.slotsAfter(x.key, ringPosition{}, false)), func(a, b ringSlot) int { return cmp.Compare(positionOf(a), positionOf(b)) })
+	return slots
 }
 
 // cursorPositions returns the positions that a ring may be at, or nil if they are unknown.
@@ -86,18 +93,60 @@ func (x *turnCheck) usesSharedRing() bool { return x.strategy == "weighted" || !
 // ordersByLastTurn orders the members by their last turn, and those who have had none as the
 // unrestricted ring reaches them. In the shared ring, the balance comes first.
 func (x *turnCheck) ordersByLastTurn() (orders [][]ringSlot) {
-	main, byBalance, balances := ringKey{inbox: x.key.inbox}, x.usesSharedRing(), x.t.balances[x.key.inbox]
+	main := ringKey{inbox: x.key.inbox}
+	var balances map[string]int64
+	if x.usesSharedRing() {
+		balances = x.t.balances[x.key.inbox]
+	}
 	for _, from := range x.t.cursorPositions(main) {
-		slots := x.t.slotsAfter(main, from, false)
-		slices.SortStableFunc(slots, func(a, b ringSlot) int {
-			if order := cmp.Compare(balances[b.id], balances[a.id]); byBalance && order != 0 {
-				return order
-			}
-			return a.lastTurn.Compare(b.lastTurn)
-		})
+		inRing := x.t.slotsAfter(main, from, false)
+		ranks := make([]slotRank, len(inRing))
+		for i, s := range inRing {
+			ranks[i] = slotRank{balances[s.id], s.lastTurn, int32(i), !x.isRuledOut(s.member)}
+		}
+		sortRanks(ranks, 0)
+		slots := make([]ringSlot, len(inRing))
+		for i, rank := range ranks {
+			slots[i] = inRing[rank.inRing]
+		}
 		orders = append(orders, slots)
 	}
 	return orders
+}
+
+// A slotRank is what orders a member in a turn without a cursor.
+type slotRank struct {
+	balance     int64
+	lastTurn    EventID
+	inRing      int32
+	mayBePicked bool
+}
+
+func (r *slotRank) precedes(other *slotRank) bool {
+	if r.balance != other.balance {
+		return r.balance > other.balance
+	}
+	return cmp.Or(r.lastTurn.Compare(other.lastTurn), cmp.Compare(r.inRing, other.inRing)) < 0
+}
+
+// sortRanks is a quicksort of the ranks from the given position on. It leaves a part unsorted if nobody in it can be picked or
+// listed as skipped, because a decision only counts those members. In a large team that is nearly everybody.
+func sortRanks(ranks []slotRank, position int) {
+	mayBePicked := func(r slotRank) bool { return r.mayBePicked }
+	if len(ranks) < 2 || position >= maxSkipsListed && !slices.ContainsFunc(ranks, mayBePicked) {
+		return
+	}
+	last, ahead := len(ranks)-1, 0
+	ranks[last/2], ranks[last] = ranks[last], ranks[last/2]
+	for i := range ranks[:last] {
+		if ranks[i].precedes(&ranks[last]) {
+			ranks[i], ranks[ahead] = ranks[ahead], ranks[i]
+			ahead++
+		}
+	}
+	ranks[ahead], ranks[last] = ranks[last], ranks[ahead]
+	sortRanks(ranks[:ahead], position)
+	sortRanks(ranks[ahead+1:], position+ahead+1)
 }
 
 // advanceRing moves the ring as the decision did. picks are the recomputed turns that agree with it.
@@ -192,15 +241,23 @@ func (x *turnCheck) chargeSharedRingTurn(p pickResult) {
 	for _, m := range p.candidates {
 		total += weight(m)
 	}
-	balances := map[string]int64{} // without those who have left
-	for _, m := range x.t.ring {
-		balances[m.id] = x.t.balances[x.key.inbox][m.id]
-	}
+	balances := x.t.balancesOfMembers(x.key.inbox)
 	for _, m := range p.candidates {
 		balances[m.id] += turnCost * weight(m) / total
 	}
 	balances[p.id] -= turnCost
-	x.t.balances[x.key.inbox] = balances
+}
+
+// balancesOfMembers returns the balances of a shared ring for an update, which drops those of agents who have left.
+func (t *team) balancesOfMembers(inbox string) map[string]int64 {
+	if t.balancedFor[inbox] != t.config {
+		balances := map[string]int64{}
+		for _, m := range t.ring {
+			balances[m.id] = t.balances[inbox][m.id]
+		}
+		t.balances[inbox], t.balancedFor[inbox] = balances, t.config
+	}
+	return t.balances[inbox]
 }
 
 // moveCursor puts the ring's cursor on m, who took the turn.

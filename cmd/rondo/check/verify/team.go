@@ -15,6 +15,7 @@ const grantLifetimeMs = 31 * 24 * 3600 * 1000
 type agent struct {
 	id         string
 	config     *AgentConfig // nil: unknown
+	missing    abilityMask  // 0 if config is unknown
 	createdSeq uint64       // place in the order of creation; 0: unknown, and so may be some of their load
 	status     string       // "": unknown
 	sinceMs    int64        // when the status last changed
@@ -47,7 +48,8 @@ type team struct {
 	burst      int   // the smallest drain_burst since the queue was last empty
 	widenedMs  int64 // when the rate window last grew
 	subqueues  map[subqueueKey]*subqueue
-	queueKnown bool // lines hold every queued conversation
+	masked     []maskedSubqueue // an index of subqueues
+	queueKnown bool             // lines hold every queued conversation
 
 	resumed   Routing // the priority and position of the conversation with which the queue was last resumed
 	resumedMs int64
@@ -59,6 +61,8 @@ type team struct {
 	balances   map[string]map[string]int64 // of the shared rings, by ringKey.inbox and agent
 	restricted bool                        // a conversation with a restriction has taken a turn
 	credits    []credit                    // oldest first
+
+	balancedFor map[string]*TeamConfig // by ringKey.inbox: the configuration at the shared ring's latest turn
 
 	skipsUncertain bool // a member may have an unknown planned skip, which would change an order by recency
 
@@ -106,6 +110,7 @@ func (v *Verifier) team(id string) *team {
 	t := v.teams[id]
 	if t == nil {
 		t = &team{id: id, former: map[string]formerMember{}, cursors: map[ringKey]*cursor{}, balances: map[string]map[string]int64{}, subqueues: map[subqueueKey]*subqueue{}}
+		t.balancedFor = map[string]*TeamConfig{}
 		v.teams[id] = t
 	}
 	return t
@@ -124,11 +129,13 @@ func (t *team) unknownConfigReason() uncheckableReason {
 }
 
 func (v *Verifier) configureAgent(a *agent, c *Configuration) {
-	if a.config = nil; c == nil {
+	a.config, a.missing = nil, 0
+	if c == nil {
 		return
 	}
 	if a.config = c.Agent; a.config != nil {
 		a.config.Removed = c.Removed
+		a.missing = a.config.missingAbilities()
 	}
 	if c.Created {
 		v.created++

@@ -233,13 +233,18 @@ func (x *turnCheck) memberEligibility(m *member) eligibility {
 	return s
 }
 
+// isRuledOut reports whether a skip reason is certain to apply to m.
+func (x *turnCheck) isRuledOut(m *member) bool {
+	return m.lacksAny(x.c.needs) || x.memberEligibility(m).certain != 0
+}
+
 // canPick reports whether m could be picked. Where the events allow either answer, the decision's
 // own account settles it.
 func (x *turnCheck) canPick(m *member) bool {
-	s := x.memberEligibility(m)
-	if s.certain != 0 || x.out[m] != 0 {
+	if x.isRuledOut(m) || x.out[m] != 0 {
 		return false
 	}
+	s := x.memberEligibility(m)
 	if s.possibleReasons() == 0 {
 		return true
 	}
