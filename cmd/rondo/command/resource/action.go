@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -197,8 +198,8 @@ func setArg(body cli.Doc, f catalog.Field, args []string) error {
 		cli.Set(body, f.Pointer[3:], text)
 		return nil
 	}
-	value, err := f.Parse(text)
-	if err != nil || value == nil {
+	value, err := strconv.ParseUint(text, 10, 64) // after a restore, a revision has more than 32 bits
+	if err != nil {
 		return cli.UsageErrorf("%q is not a non-negative integer", text)
 	}
 	cli.Set(body, f.Pointer[3:], value)

@@ -13,6 +13,7 @@ func TestRuleActionRequests(t *testing.T) {
 		{"rule publish vip", "POST /v1/rules/vip/publish", "", rule},
 		{"rule pause vip", "POST /v1/rules/vip/pause", "", rule},
 		{"rule resume vip", "POST /v1/rules/vip/resume", "", rule},
+		{"rule rollback vip 16253559071269", "POST /v1/rules/vip/rollback", `{"revision":16253559071269}`, rule},
 		{"rule rollback vip 17", "POST /v1/rules/vip/rollback", `{"revision":17}`, rule},
 		{"rule delete vip", "DELETE /v1/rules/vip", "", rule},
 		{"rule order vip night", "PUT /v1/rules/order", `{"rules":["vip","night"]}`, `{"rules":["vip","night"]}`},
