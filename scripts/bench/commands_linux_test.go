@@ -15,12 +15,13 @@ import (
 
 // briefFlags makes each subcommand as short as it can be. PORT stands for a reserved range.
 var briefFlags = map[string]string{
-	"day":       "--sites small --rows everyone,skills --round 1s --port-base PORT",
+	"day":       "--sites small --rows everyone --round 1s --port-base PORT",
 	"failover":  "--rounds 1 --port-base PORT",
 	"flood":     "--connections 20 --writes 5 --port-base PORT",
+	"growth":    "--agents 20 --laps 2 --port-base PORT",
 	"overload":  "--times 2 --connections 50 --length 1s --rounds 1 --port-base PORT",
+	"profile":   "--seconds 1 --out /dev/null --port-base PORT",
 	"release":   "--round 500ms --rounds 1 --port-base PORT",
-	"reports":   "--conversations 5000",
 	"restart":   "--conversations 20000 --load 1s --port-base PORT",
 	"scale":     "--conversations 20000 --open 100 --port-base PORT",
 	"signing":   "--round 500ms --rounds 1 --port-base PORT",

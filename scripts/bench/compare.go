@@ -130,14 +130,20 @@ func parseCompareOptions(arguments []string) (o compareOptions, err error) {
 	case o.warmUp < 0:
 		return o, fmt.Errorf("--warm-up: %s is less than 0s", o.warmUp)
 	}
-	for _, word := range strings.Split(*list, ",") {
+	connections, listErr := parseConnections(*list)
+	o.connections = connections
+	return o, errors.Join(err, listErr, validateRounds(o.rounds, o.round))
+}
+
+func parseConnections(list string) (counts []int, err error) {
+	for _, word := range strings.Split(list, ",") {
 		n, err := strconv.Atoi(word)
 		if err != nil || n < 1 || n > 1000 {
-			return o, fmt.Errorf("--connections: %q is not a number from 1 to 1000", word)
+			return nil, fmt.Errorf("--connections: %q is not a number from 1 to 1000", word)
 		}
-		o.connections = append(o.connections, n)
+		counts = append(counts, n)
 	}
-	return o, errors.Join(err, validateRounds(o.rounds, o.round))
+	return counts, nil
 }
 
 // syncsPerSecond measures how many small records per second the disk can append and sync.

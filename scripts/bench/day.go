@@ -18,7 +18,7 @@ import (
 )
 
 // The benchmark of a busy day. day_site.go describes the sites, day_work.go their writes, and day_screen.go and
-// day_console.go the open consoles. day_rows.go, day_growth.go and day_skills.go have the measurements.
+// day_console.go the open consoles. day_rows.go has the measurements.
 
 type dayOptions struct {
 	sites, rows, versions []string
@@ -42,7 +42,7 @@ func parseDayOptions(arguments []string) (o dayOptions, err error) {
 		})
 	}
 	addList(&o.sites, "sites", "small", "usual", "large")
-	addList(&o.rows, "rows", "agent", "overview", "backlog", "everyone", "rules", "isolation", "failover", "skills")
+	addList(&o.rows, "rows", "agent", "overview", "backlog", "everyone", "failover")
 	addList(&o.versions, "versions", baselineVersion, currentVersion)
 	flags.StringVar(&o.binary, "binary", "", "the current binary; by default, the working tree is built")
 	flags.StringVar(&o.older, "older", "", "the binary of the newest release; by default, it is built from the history")
@@ -113,20 +113,8 @@ func (o dayOptions) listMeasurements(ctx context.Context) (all []func(dayVersion
 			all = append(all, func(v dayVersion) error { return o.measureSite(ctx, v, site) })
 		}
 	}
-	ofLargeSite := map[string]func(dayVersion) error{
-		"rules":     func(v dayVersion) error { return o.measureGrowth(ctx, v, rulesCase) },
-		"isolation": func(v dayVersion) error { return o.measureGrowth(ctx, v, isolationCase) },
-		"failover":  func(v dayVersion) error { return o.measureFailover(ctx, v) },
-	}
-	for _, site := range daySites {
-		if slices.Contains(o.sites, site.name) && slices.Contains(o.rows, "skills") {
-			all = append(all, func(v dayVersion) error { return o.measureSkillsTeam(ctx, v, site) })
-		}
-	}
-	for _, row := range o.rows {
-		if measure, ok := ofLargeSite[row]; ok && slices.Contains(o.sites, largeSite.name) {
-			all = append(all, measure)
-		}
+	if slices.Contains(o.rows, "failover") && slices.Contains(o.sites, largeSite.name) {
+		all = append(all, func(v dayVersion) error { return o.measureFailover(ctx, v) })
 	}
 	return all
 }

@@ -21,6 +21,7 @@ const currentVersion, baselineVersion = "current", "release"
 // A dayCluster is the nodes of one measurement.
 type dayCluster struct {
 	dir       string
+	env       []string // further settings of the nodes
 	servers   []*server
 	addresses []string
 	admin     *dayClient
@@ -28,8 +29,8 @@ type dayCluster struct {
 }
 
 // startDayCluster starts nodes. A single node can start from a snapshot.
-func startDayCluster(ctx context.Context, binary string, portBase, nodes int, snapshot string) (_ *dayCluster, err error) {
-	c := &dayCluster{tokens: map[string]string{}}
+func startDayCluster(ctx context.Context, binary string, portBase, nodes int, snapshot string, env ...string) (_ *dayCluster, err error) {
+	c := &dayCluster{tokens: map[string]string{}, env: env}
 	if c.dir, err = os.MkdirTemp("", "rondo-bench-"); err != nil {
 		return nil, err
 	}
@@ -79,6 +80,7 @@ func (c *dayCluster) startNode(ctx context.Context, binary string, port int, vot
 		"RONDO_HTTP_MAX_EVENT_STREAMS=2048",    // today's default
 		"RONDO_RAFT_SNAPSHOT_COMMANDS=1000000", // one snapshot would outweigh the consoles of its round
 	}
+	cmd.Env = append(cmd.Env, c.env...)
 	node, err := startServer(c.dir, id, cmd)
 	if err != nil {
 		return err

@@ -12,8 +12,10 @@
 // The subcommands measure:
 //
 //   - day: contact centres with all their consoles open, compared with the newest release.
+//   - growth: the CPU time of every route and command, in a company and in one ten times as large.
 //   - signing: a cluster that signs its history, compared with one that does not.
 //   - release: the working tree, compared with the newest release.
+//   - profile: nothing; it saves the CPU profile by which scripts/package optimises the binary.
 //   - restart: restart times after a snapshot, kill -9 and a graceful stop, compared with the newest release.
 //   - failover: the gap in assignments after kill -9 and after a graceful stop of the leader.
 //     Nothing is asserted.
@@ -27,7 +29,6 @@
 //   - sustained: throughput and memory of one node over ten million messages, and its restart.
 //   - watchers: the cost to writers of 5,000 event streams, served by read replicas with
 //     --replicas. A missed event makes the run void.
-//   - reports: the duration of a report over one year, and whether it delays decisions.
 //
 // Read main.go and compare.go, then product.go, load.go (one round) and rounds.go. Each product
 // and each subcommand has its own file.

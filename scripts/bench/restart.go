@@ -62,7 +62,7 @@ func benchRestart(ctx context.Context, arguments []string) error {
 	}
 	old := &restartVariant{name: released.Newest().Name(), dir: dir, port: *port}
 	now := &restartVariant{name: "now", dir: filepath.Join(dir, "now"), port: *port}
-	if err := errors.Join(installNewestRelease(ctx, old.dir), installCurrent(ctx, now.dir)); err != nil {
+	if err := errors.Join(clusterVariant{isRelease: true}.install(ctx, old.dir, ""), buildRondo(ctx, now.dir)); err != nil {
 		return err
 	}
 	original := filepath.Join(dir, "original")

@@ -56,8 +56,8 @@ func measureStartupTime(ctx context.Context, out io.Writer, dir, snapshot string
 	if err == nil {
 		fmt.Fprintf(out, "rondo server, from start to /livez\t%s\t\n", formatSeconds(alive))
 		fmt.Fprintf(out, "rondo server, from start to ready\t%s\tfirst assignment acknowledged after %s\n", formatSeconds(ready), formatSeconds(first))
-		awaitIdle(server.Process.Pid) // the pages will still coincide with the loading of the history for reports
-		err = errors.Join(measureListPaging(ctx, out, api), measureLinearizableReads(ctx, out, api))
+		awaitIdle(server.Process.Pid) // the reads will still coincide with the loading of the history for reports
+		err = measureLinearizableReads(ctx, out, api)
 		fmt.Fprintf(out, "rondo server, memory\t%s\tat most %s\n", procStatusField(server.Process.Pid, "VmRSS"), procStatusField(server.Process.Pid, "VmHWM"))
 	}
 	_ = server.Process.Signal(os.Interrupt) // it may already have exited

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -16,43 +17,54 @@ import (
 
 // A clusterVariant is one of two clusters that are compared.
 type clusterVariant struct {
-	name    string
-	install func(ctx context.Context, dir string) error // puts the binary into dir
-	signs   bool
+	name      string
+	isRelease bool
+	signs     bool
 }
 
 // benchSigning compares a cluster that signs its history with one that does not.
 func benchSigning(ctx context.Context, arguments []string) error {
-	return benchSideBySide(ctx, "signing", arguments, []int{64},
-		clusterVariant{"signed", installCurrent, true}, clusterVariant{"unsigned", installCurrent, false})
+	return benchSideBySide(ctx, "signing", arguments, "64", clusterVariant{name: "signed", signs: true}, clusterVariant{name: "unsigned"})
 }
 
 // benchRelease compares the working tree with the newest release.
 func benchRelease(ctx context.Context, arguments []string) error {
-	return benchSideBySide(ctx, "release", arguments, []int{1, 64, 256},
-		clusterVariant{"now", installCurrent, false}, clusterVariant{released.Newest().Name(), installNewestRelease, false})
+	return benchSideBySide(ctx, "release", arguments, "1,64,256",
+		clusterVariant{name: "now"}, clusterVariant{name: released.Newest().Name(), isRelease: true})
 }
 
-func installCurrent(ctx context.Context, dir string) error { return buildRondo(ctx, dir) }
-
-func installNewestRelease(_ context.Context, dir string) error {
-	binary, err := released.Build(".", released.Newest())
+// install gives the variant its own copy of a binary, because processes that share a file use less CPU.
+func (v clusterVariant) install(ctx context.Context, dir, binary string) (err error) {
+	switch {
+	case binary != "":
+	case v.isRelease:
+		if binary, err = released.Build(".", released.Newest()); err != nil {
+			return err
+		}
+	default:
+		return buildRondo(ctx, dir)
+	}
+	content, err := os.ReadFile(binary)
 	if err != nil {
 		return err
 	}
-	return os.Symlink(binary, filepath.Join(dir, "rondo"))
+	return os.WriteFile(filepath.Join(dir, "rondo"), content, 0o700)
 }
 
 // benchSideBySide runs a cluster of each variant. They take turns, and both stay up throughout.
-func benchSideBySide(ctx context.Context, command string, arguments []string, connections []int, variants ...clusterVariant) error {
+func benchSideBySide(ctx context.Context, command string, arguments []string, counts string, variants ...clusterVariant) error {
 	flags := flag.NewFlagSet(command, flag.ExitOnError)
+	current := flags.String("binary", "", "the current binary; by default, the working tree is built")
+	older := flags.String("older", "", "the binary of the newest release; by default, it is built from the history")
+	flags.StringVar(&counts, "connections", counts, "connection counts, comma-separated")
 	length := flags.Duration("round", 3*time.Second, "duration of each round")
 	rounds := flags.Int("rounds", 15, "number of rounds; the median is reported")
 	base := flags.Int("port-base", 14600, "first of 100 ports")
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
-	if err := validateRounds(*rounds, *length); err != nil {
+	connections, err := parseConnections(counts)
+	if err := errors.Join(err, validateRounds(*rounds, *length)); err != nil {
 		return err
 	}
 	var products []*variantProduct
@@ -63,7 +75,11 @@ func benchSideBySide(ctx context.Context, command string, arguments []string, co
 			return err
 		}
 		defer os.RemoveAll(dir)
-		if err := v.install(ctx, dir); err != nil {
+		binary := *current
+		if v.isRelease {
+			binary = *older
+		}
+		if err := v.install(ctx, dir, binary); err != nil {
 			return err
 		}
 		c, err := startBuiltCluster(ctx, dir, *base+50*i, agents)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/released"
 )
 
 const (
@@ -32,8 +34,11 @@ const (
 type stateBuilder struct {
 	state *store.State
 	nowMs int64
-	next  int // number of the next idempotency key
+	next  int    // number of the next idempotency key
+	level uint32 // 0: the highest
 }
+
+func (f *stateBuilder) featureLevel() uint32 { return cmp.Or(f.level, store.MaxFeatureLevel) }
 
 // newStateWithConversations returns a state with n assigned conversations, all opened within the last day. All but
 // the last open ones are closed. Opening uses a client's idempotency key, and closing does not.
@@ -79,6 +84,41 @@ func newStateWithConversations(ctx context.Context, n, open int) (*stateBuilder,
 	return f, nil
 }
 
+// newStateWithYearOfData returns a state with n conversations over the last year, each assigned by rotation,
+// answered and closed. It has the newest release's feature level, so that this release can open it.
+func newStateWithYearOfData(ctx context.Context, n int) (*stateBuilder, error) {
+	const year = 365 * 24 * time.Hour
+	f := &stateBuilder{state: store.NewState(), nowMs: time.Now().Add(-year).UnixMilli()}
+	f.level = uint32(released.Newest().FeatureLevel)
+	if err := f.createTeam(20); err != nil {
+		return nil, err
+	}
+	step := year.Milliseconds() / int64(n/perEntry+1)
+	for opened := 0; opened < n; opened += perEntry {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		var opens, responses, closes []fsm.Command
+		for i := opened; i < opened+perEntry; i++ {
+			if i%contactShare == 0 {
+				opens = append(opens, fsm.PutContact{ID: contactID(i), Name: "Ann Example", Addresses: []string{fmt.Sprintf("+1555%08d", i)}})
+			}
+			open := openCommand(i, contactID(i)).(fsm.OpenConversation)
+			opens = append(opens, open)
+			reply := fsm.AddMessage{Conversation: open.ID, ID: fmt.Sprint("m", i), Direction: store.Outbound.String(), MintedID: open.ID + "-next"}
+			responses = append(responses, reply)
+			closes = append(closes, fsm.CloseConversation{Conversation: open.ID})
+		}
+		for _, commands := range [][]fsm.Command{opens, responses, closes} {
+			if err := f.apply(commands...); err != nil {
+				return nil, err
+			}
+			f.nowMs += step / 3
+		}
+	}
+	return f, nil
+}
+
 func contactID(conversation int) store.ContactID {
 	return store.ContactID(fmt.Sprint("contact-", conversation/contactShare))
 }
@@ -93,7 +133,8 @@ func openCommand(i int, contact store.ContactID) fsm.Command {
 }
 
 func (f *stateBuilder) createTeam(agents int) error {
-	if err := f.apply(fsm.BeginTerm{Node: "scale", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "scale"}); err != nil {
+	term := fsm.BeginTerm{Node: "scale", Term: 1, Semantics: f.featureLevel(), Collation: collation.Version, ClusterID: "scale"}
+	if err := f.apply(term); err != nil {
 		return err
 	}
 	team := fsm.PutTeam{ID: "bench", Name: "Bench"}
@@ -124,7 +165,8 @@ func (f *stateBuilder) apply(commands ...fsm.Command) error {
 		items = append(items, it)
 		f.next++
 	}
-	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: store.MaxFeatureLevel, TimeMs: f.nowMs, Items: items})
+	entry := fsm.Entry{Format: fsm.EntryFormat, MinFeatureLevel: f.featureLevel(), TimeMs: f.nowMs, Items: items}
+	outcomes, err := fsm.Apply(f.state, f.state.Index+1, entry)
 	if err != nil {
 		return err
 	}
