@@ -109,7 +109,7 @@ func printSnapshotInfo(out io.Writer, h archive.Header, sizes []store.TableSize,
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "table\trows\tunpacked\t")
 	for _, s := range sizes {
-		fmt.Fprintf(w, "%s\t%d\t%s\t\n", s.Name, s.Rows, humanize.IBytes(uint64(s.Bytes)))
+		fmt.Fprintf(w, "%s\t%d\t%s\t\n", s.Name, s.Rows, humanize.IBytes(s.Bytes))
 	}
 	_ = w.Flush() // best effort
 }
