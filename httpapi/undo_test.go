@@ -83,7 +83,8 @@ func TestTimelineNamesJunkAndItsUndo(t *testing.T) {
 	d.send("POST", path+"/close", "")
 	got := doRequest(d.h, "GET", path+"/story?text", "").body
 	for _, want := range []string{
-		"Marked as junk. A was removed as the contact's owner. The contact was blocked.", "Marked as junk", "Marked as not junk", "Returned to A.",
+		"Marked as junk. A was removed as the contact's owner. The contact was blocked.",
+		"Marked as junk", "Marked as not junk", "Returned to A.",
 	} {
 		if strings.Count(got, want) != 1 {
 			t.Errorf("the timeline must have %q once:\n%s", want, got)

@@ -49,7 +49,8 @@ var importTable = map[string]importRow{
 	"fsm/input/ruletemplate": {code: []string{"fsm/store", "fsm/casefold"}, tests: []string{"fsm/..."}},
 
 	"cluster": {code: []string{"fsm", "fsm/store", "fsm/collation", "cluster/archive", "cluster/storage",
-		"cluster/wire", "cluster/gossip", "cluster/recovery", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation", "scripts/released"}},
+		"cluster/wire", "cluster/gossip", "cluster/recovery", "cluster/stopwatch"},
+		tests: []string{"cluster/...", "rotation", "scripts/released"}},
 	"cluster/archive": {code: []string{"fsm/store"}, tests: []string{"fsm"}},
 	"cluster/backup":  {code: []string{"fsm/store", "cluster/archive"}, tests: []string{"fsm/..."}},
 	"cluster/recovery": {code: []string{"fsm", "fsm/store", "cluster/archive", "cluster/storage", "cluster/wire"},

@@ -150,7 +150,9 @@ func Defaults() Config {
 			EventHeartbeatSeconds: int(httpapi.DefaultHeartbeat.Seconds()), MaxEventStreams: defaultEventStreams,
 			MaxConnections: listener.DefaultConnections, HTTPTLS: HTTPTLS{TLS: tlsRequired},
 		},
-		Cluster:   ClusterConfig{Listen: "127.0.0.1:4601", StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
+		Cluster: ClusterConfig{
+			Listen: "127.0.0.1:4601", StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff},
+		},
 		Gossip:    GossipConfig{Label: "rondo", GossipKeys: GossipKeys{Encrypt: tlsRequired}},
 		LogFormat: logText, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups,
 
