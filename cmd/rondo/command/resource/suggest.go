@@ -77,9 +77,15 @@ func addNotFoundHints(cmd *cobra.Command, o *cli.Options) {
 
 // findMissingResource returns the resource that an error reports as missing, or empty strings.
 func findMissingResource(problem *client.Problem) (kind, id string) {
-	var body struct{ Resource *struct{ Kind, ID string } }
-	if json.Unmarshal(problem.Body, &body) != nil || body.Resource == nil {
-		return "", ""
+	var body struct {
+		Resource struct{ Kind, ID string }
+		Errors   []struct{ Code, Value string }
+	}
+	_ = json.Unmarshal(problem.Body, &body) // a value that is no text names no resource
+	for _, finding := range body.Errors {
+		if kind, isUnknown := strings.CutPrefix(finding.Code, "unknown_"); isUnknown && problem.Code == "lint" {
+			return kind, finding.Value
+		}
 	}
 	return body.Resource.Kind, body.Resource.ID
 }

@@ -30,6 +30,20 @@ func TestSuggestsSimilarID(t *testing.T) {
 	}
 }
 
+func TestSuggestsSimilarIDForALintError(t *testing.T) {
+	_, _, err := runWithHandler(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/inboxes" {
+			_, _ = io.WriteString(w, `{"items":[{"id":"sms","name":"SMS"}],"next_page_token":null}`)
+			return
+		}
+		w.WriteHeader(http.StatusUnprocessableEntity)
+		_, _ = io.WriteString(w, `{"status":422,"code":"lint","errors":[{"pointer":"/on/inbox","code":"unknown_inbox","value":"smss"}]}`)
+	}, "rule", "publish", "welcome")
+	if message := cli.ErrorWithHint(err); !strings.Contains(message, "Did you mean sms?") {
+		t.Errorf("got %q, want a suggestion of sms", message)
+	}
+}
+
 // TestErrorsNameFlags checks that the cluster's error about a field names the flag that set the field.
 func TestErrorsNameFlags(t *testing.T) {
 	const rejected = `{"status":400,"code":"invalid","title":"The request is not valid","detail":"assignment/team: an id is needed","errors":[{"pointer":"/assignment/team","code":"required","detail":"an id is needed"}]}`
