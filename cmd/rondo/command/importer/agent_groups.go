@@ -39,8 +39,7 @@ func (a *groupedAgent) save(result rowResult) (rowResult, error) {
 		a.planned = result
 		return result, errCollected
 	}
-	result.Warnings = append(result.Warnings, a.warnings...)
-	return result, nil
+	return result.withWarnings(a.warnings), nil
 }
 
 func (a *groupedAgent) email() string { return a.job.row.cells["email"] }

@@ -32,6 +32,13 @@ func TestNewAgentsShareAWrite(t *testing.T) {
 	}
 }
 
+func TestRowHasEachWarningOnce(t *testing.T) {
+	out := startNode(t).mustRun("name,teams\nKim Lee,Sales\n", "import", "agents", "-", "--create-teams", "-o", "json")
+	if count := strings.Count(out, `"team_unavailable"`); count != 1 {
+		t.Errorf("got the warning %d times, want once:\n%s", count, out)
+	}
+}
+
 // drawAgentFile returns mostly new agents. Some rows repeat an id, an address or a name, or those of a stored or deleted agent.
 func drawAgentFile(random *rand.Rand) string {
 	file := "id,name,email,teams,share,languages\n"

@@ -100,8 +100,7 @@ func savePerson(ctx context.Context, to importTarget, result rowResult, name str
 		return to.grouped.save(result)
 	}
 	warnings, err := sendWrite(ctx, to.Client, combineWrites(result.writes))
-	result.Warnings = append(result.Warnings, warnings...)
-	return result, err
+	return result.withWarnings(warnings), err
 }
 
 func sendWrite(ctx context.Context, c *client.Client, write httpapi.ImportWrite) ([]notice, error) {

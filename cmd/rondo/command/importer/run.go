@@ -63,6 +63,16 @@ func (a rowResult) withNote(note notice) rowResult {
 	return a
 }
 
+// withWarnings adds each warning once, because a row's writes to one team all return the same ones.
+func (a rowResult) withWarnings(warnings []notice) rowResult {
+	for _, warning := range warnings {
+		if !slices.Contains(a.Warnings, warning) {
+			a.Warnings = append(a.Warnings, warning)
+		}
+	}
+	return a
+}
+
 // A rowImporter imports rows of one kind.
 type rowImporter interface {
 	columns() []sheet.Column
