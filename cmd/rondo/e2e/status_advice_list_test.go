@@ -45,6 +45,9 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"run rondo cluster status on another node", "rondo cluster status"},
 		{"keep that cluster, and rejoin this node to it", "#rejoin-the-other-nodes"},
 	},
+	"TestNodeStopsOnlyIfOlderNodesCanContinue": {
+		{"install the new version there, and restart it", "runs a version before"},
+	},
 	"TestAdviceOnALostRegion": {
 		{"wait for it to return before you remove", "#region-lost"},
 	},
@@ -253,8 +256,7 @@ func TestAllAdviceIsFollowed(t *testing.T) {
 	for dir, printed := range adviceSources {
 		for name, list := range literalsByFunction(t, dir, false) {
 			for _, text := range list {
-				readsOlderAdvice := name == "ResolveReasonCode" // it prints nothing
-				if readsOlderAdvice || !printed.MatchString(name) || !advicePattern.MatchString(text) {
+				if !printed.MatchString(name) || !advicePattern.MatchString(text) {
 					continue
 				}
 				advice = append(advice, text)

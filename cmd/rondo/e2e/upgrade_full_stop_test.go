@@ -78,17 +78,25 @@ func TestNodeStopsOnlyIfOlderNodesCanContinue(t *testing.T) {
 	all[1].useBinary("")
 	startAll(t, all, 0, 1, 2) // the last node was left out of the upgrade
 	transferLeadership(t, all, 0)
-	eventually(t, "the status names the older node", func() error {
-		p := startProcess(t, "rondo cluster status", nil, rondoBinary, "cluster", "status", "--check", "--server", all[0].url)
-		if code := p.wait(t, timeout); code == 0 || !strings.Contains(p.stdout.String(), all[2].id+" runs a version before") {
-			return fmt.Errorf("exit code %d: %s", code, p.stdout.String())
-		}
-		return nil
-	})
+	awaitStatus := func(wantCode int, wantText string) {
+		eventually(t, "the status says "+wantText, func() error {
+			p := startProcess(t, "rondo cluster status", nil, rondoBinary, "cluster", "status", "--check", "--server", all[0].url)
+			if code := p.wait(t, timeout); code != wantCode || !strings.Contains(p.stdout.String(), wantText) {
+				return fmt.Errorf("exit code %d: %s", code, p.stdout.String())
+			}
+			return nil
+		})
+	}
+	awaitStatus(1, "n3 runs a version before")
 	transferLeadership(t, all, 2)
 	writer := startLoadWriter(t, clientsOf(all), "w.", writerPause)
 	writer.awaitMoreAcks(t, 200) // the nodes check their leader every second
 	writer.wantAcksDurable(t, clientsOf(all), writer.finish(t), false)
+
+	stopAll(t, all[2:])
+	all[2].useBinary("")
+	all[2].start(t)
+	awaitStatus(0, "healthy")
 	stopAll(t, all)
 }
 
