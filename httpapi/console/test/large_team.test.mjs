@@ -46,7 +46,7 @@ for (const [path, list] of [
     assert.ok(elements < 5000, `${elements} elements`);
     await page.getByRole("button", { name: "Show more" }).first().click();
     await eventually(() => rows.count(), 50);
-    await search(page, "person 1999");
+    await search(page, "1999,  person");
     await eventually(() => rows.count(), 1);
     assert.match(await rows.innerText(), /Person 1999/);
     assert.deepEqual(page.pageErrors, []);
@@ -73,6 +73,7 @@ test("edits outlast a search, even an unreadable one, and saving keeps the other
   const up = page.locator(".members > li", { hasText: "Person 1700" }).locator('[data-by="-1"]');
   await up.click();
   await page.keyboard.press("Enter");
+  assert.equal(await page.locator(".members > li", { hasText: "Person 1700" }).locator(".position").innerText(), "1698");
   await page.getByRole("button", { name: "Add members" }).click();
   await page.getByPlaceholder("Search by name").and(page.locator("dialog *")).fill("Zoe");
   await page.keyboard.press("Enter");
@@ -88,7 +89,26 @@ test("edits outlast a search, even an unreadable one, and saving keeps the other
     [...expected, "zoe"],
   );
   assert.equal(saved[1500].weight, 3);
+  await search(page, "Person 1999");
+  await eventually(() => page.locator(".members > li").count(), 1);
   assert.deepEqual(page.pageErrors, []);
+});
+
+test("the button that removes a group is beside the group's name", async () => {
+  const page = await open("teams/grouped");
+  await search(page, "Person 1999");
+  await eventually(() => page.locator(".members ul > li").count(), 1);
+  const name = await page.locator(".members p b").boundingBox();
+  const button = await page.getByRole("button", { name: "Remove Everyone" }).boundingBox();
+  const offset = button.y + button.height / 2 - (name.y + name.height / 2);
+  assert.ok(Math.abs(offset) < 6, `the button is ${offset} pixels below the name`);
+});
+
+test("the Overview's search ends with the change to another team", async () => {
+  const page = await open("now/big");
+  await search(page, "Nobody");
+  await page.goto(`${leader.url}/#/now/grouped`);
+  await eventually(() => page.locator(".turns ol > li").count(), 25);
 });
 
 test("individual quotas show those that are set, and find the other members", async () => {

@@ -15,7 +15,9 @@ export function useLongRoster<R>(rows: R[], namesOf: (row: R) => string[], keyOf
   const [limit, setLimit] = useState(firstRows);
   const kept = useRef(new Set<string | undefined>(firstKept)).current;
   if (rows.length <= maxWholeList && !text) return { shown: rows, kept };
-  const found = text ? rows.filter((row) => namesOf(row).some((name) => matchesSearch(name, text))) : rows;
+  const words = text.split(/[\s,'’-]+/);
+  const hasAllWords = (name: string) => words.every((word) => matchesSearch(name, word));
+  const found = text ? rows.filter((row) => namesOf(row).some(hasAllWords)) : rows;
   const first = new Set(found.slice(0, limit));
   const search = (
     <div class="row wrap roster-search">

@@ -132,7 +132,7 @@ function TeamPanel({ ring, queue, fullInboxes }: { ring: Rotation; queue: Queue;
             {(own) => (
               <section class={isStalled ? "board list-only" : "board"}>
                 {!isStalled && <Ring ring={own} offers={offers} />}
-                <RotationList ring={own} offers={offers} />
+                <RotationList key={own.team} ring={own} offers={offers} />
               </section>
             )}
           </TeamRing>

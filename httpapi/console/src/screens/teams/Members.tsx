@@ -1,4 +1,4 @@
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { Member, Team, TeamMember } from "../../../client/rondo";
 import { AgentLink } from "../../components/AgentLink";
 import { Avatar } from "../../components/Avatar";
@@ -29,6 +29,10 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
   );
   const listNames = ({ row, agent }: (typeof lines)[number]) => [participantName(row), agentName(agent)];
   const { shown, kept, search, more } = useLongRoster(lines, listNames, ({ key }) => key);
+  const isEdited = draft.changed.length > 0;
+  useEffect(() => {
+    if (!isEdited) kept.clear();
+  }, [isEdited]);
   const shownRows = new Map(shown.map(({ row, index }) => [row, index]));
   const shownAgents = (row: TeamMember) => shown.flatMap((line) => (line.row === row && line.agent) || []);
   const latest = useRef(rows);
@@ -73,6 +77,7 @@ export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> })
                 disabled={index === rows.length - 1}
                 onMove={() => order.step(index, 1)}
               />
+              {search && listed && <span class="small dim position">{index + 1}</span>}
               <MemberEntry row={row} shown={shownAgents(row)} team={team} shares={shares} />
               {form.strategy === "weighted" && (
                 <NumberField
