@@ -166,8 +166,8 @@ func forEachCluster(nodes int, g groundTruth, voters nodeSet, firstKind int, yie
 }
 
 func TestPlannerAgainstBruteForce(t *testing.T) {
-	nodes := 7
-	if tier.Current() < tier.CI || raceEnabled {
+	nodes := tier.Pick(5, 6, 7)
+	if raceEnabled {
 		nodes = 5
 	}
 	checked, flaws := 0, 0

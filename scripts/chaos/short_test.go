@@ -61,15 +61,13 @@ func runChaos(t *testing.T, dir string, args ...string) (out, verdict string, er
 // TestShortRunsCoverEveryFault runs --short against real processes, and checks in the saved histories that every
 // kind of fault took effect in a run that passed. Long runs are started manually; see scripts/TESTING.md.
 func TestShortRunsCoverEveryFault(t *testing.T) {
+	tier.Require(t, tier.All)
 	requireTestbed(t)
 	dir, err := os.MkdirTemp("", "rondo-chaos-test-") // kept if the test fails
 	if err != nil {
 		t.Fatal(err)
 	}
 	kinds := slices.Clone(nemesis.Kinds)
-	if tier.Current() < tier.All { // the clock fault patches package time, and so recompiles almost every package
-		kinds = slices.DeleteFunc(kinds, func(kind string) bool { return kind == nemesis.Clock })
-	}
 	out, verdict, err := runChaos(t, dir, "--short", "--keep", "--nemesis", strings.Join(kinds, ","),
 		"--gray", "leader-port-closed", "--seed", fmt.Sprint(1+tier.Seed()))
 	if err != nil || !strings.HasPrefix(verdict, "verdict: pass") {

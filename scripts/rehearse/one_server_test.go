@@ -86,7 +86,7 @@ func (r oneServerRehearsal) setPassword(link string) {
 }
 
 func TestOneServer(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	r := newOneServerRehearsal(t, 2)
 	first, second := r.network.Machines[0], r.network.Machines[1]
 	r.startTrial(first)

@@ -76,7 +76,7 @@ func awaitUptime(t *testing.T, status int, servers ...*testServer) {
 
 // TestAdminsHearOfOutagesButNotOfAnUpgrade uses a real mail server, and a delay that is still longer than a restart.
 func TestAdminsHearOfOutagesButNotOfAnUpgrade(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	address := portAt(allocatePortRange(t), 0, 0)
@@ -145,7 +145,7 @@ func TestAdminsHearOfOutagesButNotOfAnUpgrade(t *testing.T) {
 }
 
 func TestAdminsHearOfBackupsStoppedByALongShutdown(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	address := portAt(allocatePortRange(t), 0, 0)

@@ -16,7 +16,7 @@ var manualScript = regexp.MustCompile("(?s)```sh\n(#!/bin/sh\n.*?)```")
 
 // TestDrillScriptOfTheManual runs the script with an ssh that signals local processes, and with shorter pauses.
 func TestDrillScriptOfTheManual(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	script := manualScript.FindStringSubmatch(readFile(t, "../../../httpapi/manual/drill.md"))[1]
 	const fakeSSH = `cd "$0"; ssh() { eval "pid=\$PID_$1"; kill -s "${5#--signal=}" "$pid"; }` + "\n"

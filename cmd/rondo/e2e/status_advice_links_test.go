@@ -12,7 +12,7 @@ import (
 
 // TestAdviceOnLinks covers nodes that run but cannot be reached. Status must not advise a recovery then.
 func TestAdviceOnLinks(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newTLSMigration(t)

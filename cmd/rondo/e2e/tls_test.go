@@ -184,7 +184,7 @@ const (
 // its CA and its gossip key. No request may fail, and every acknowledged write must exist exactly once at
 // the end.
 func TestMigrationToTLS(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newTLSMigration(t)

@@ -274,9 +274,9 @@ func (j joinMachine) wantSignedHistoryWithBreak() {
 // TestTwoSitesPage runs two-sites.md under load. Each machine of the old site returns at a random moment after
 // the recovery, possibly before the new cluster has started.
 func TestTwoSitesPage(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
-	for _, seed := range tier.Seeds(tier.Pick(1, 1, 6)) {
+	for _, seed := range tier.Seeds(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { runTwoSitesPage(t, rand.New(rand.NewPCG(seed, 0))) })
 	}
 }

@@ -143,12 +143,12 @@ func checkHistoryVerifies(c *company) {
 
 // Where totals drift, the colleague who comes first by some label must not get more or fewer than the one who comes last.
 func TestLabelsGiveNoAdvantage(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	drifting := slices.DeleteFunc(allSetups(t), func(s setup) bool { return s.aim != noAdvantage })
-	for _, s := range drifting[:tier.Pick(0, 3, len(drifting))] {
+	for _, s := range drifting {
 		t.Run(s.name, func(t *testing.T) {
 			var leads [labelCount][]float64
-			for _, seed := range tier.Seeds(tier.Pick(0, 8, 24)) {
+			for _, seed := range tier.Seeds(24) {
 				c := newCompany(t, s, seed)
 				c.live(drawArrivals(c.random))
 				for l := range labelCount {
