@@ -138,6 +138,15 @@ func TestExportCopiesCycles(t *testing.T) {
 	wantFaithfulCopy(t, source).mustSend(`POST /v1/rules/a/resume`)
 }
 
+func TestExportCopiesAKeywordRuleWithoutPreviews(t *testing.T) {
+	source := startNode(t)
+	source.mustSend(`PUT /v1/inboxes/chat {"name":"Chat","previews":true}`,
+		`PUT /v1/rules/spam {"name":"R","on":{"on":"conversation_opened","inbox":"chat"},
+			"when":{"field":"conversation.text","op":"has","value":"casino"},"steps":[{"close":{}}]}`,
+		`POST /v1/rules/spam/publish`, `PUT /v1/inboxes/chat {"name":"Chat","previews":false}`)
+	wantFaithfulCopy(t, source)
+}
+
 // startNodeWithDeletedResources returns a cluster whose settings name a deleted resource of each kind.
 func startNodeWithDeletedResources(t *testing.T) *testNode {
 	n := startNode(t)

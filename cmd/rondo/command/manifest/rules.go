@@ -92,8 +92,14 @@ func completeRule(ctx context.Context, c *client.Client, rule Resource) (cli.Doc
 	var lint struct{ Findings []cli.Doc }
 	_, err := c.Do(ctx, http.MethodGet, rule.path()+"/lint?of=live", nil, &lint)
 	view := catalog.Merge(rule.Doc, live)
-	if slices.ContainsFunc(lint.Findings, func(finding cli.Doc) bool { return finding["severity"] == "error" }) {
+	if slices.ContainsFunc(lint.Findings, rejectsCopy) {
 		cli.Set(view, catalog.ForcePublish, true)
 	}
 	return view, err
+}
+
+// rejectsCopy reports whether a published rule's lint finding is an error for a new rule. previews_off is
+// only a warning once the rule is published.
+func rejectsCopy(finding cli.Doc) bool {
+	return finding["severity"] == "error" || finding["code"] == "previews_off"
 }
