@@ -6,6 +6,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/teams"
+	"github.com/rondohq/rondo/rotation"
 )
 
 // A TurnsReport is the distribution of turns among agents.
@@ -196,15 +197,19 @@ func viewWork(work report.Work) agentWork {
 func hundredthsToTurns(hundredths int) float64 { return float64(hundredths) / 100 }
 
 // table has a column for every skip reason, so that tables for different periods line up. Its "difference" is the
-// one that the console, the CLI and the text show.
+// one that the console, the CLI and the text show. Spreadsheets and scripts read columns by position, so new reasons go last.
 func (r TurnsReport) table() report.Table {
 	reasons := store.SkipReasonNames()
+	reasons, newReasons := reasons[:rotation.NoAccount], reasons[rotation.NoAccount:]
 	t := report.Table{Columns: []string{"agent", "name", "turns", "fair_share", "difference", "taken_over"}}
 	for _, reason := range reasons {
 		t.Columns = append(t.Columns, "lost_"+reason)
 	}
 	t.Columns = append(t.Columns, "as_account_owner", "text")
 	t.Columns = append(t.Columns, "by_turn", "as_owner", "by_hand", "by_other_routes", "passed_on", "kept", "share", "turn_difference")
+	for _, reason := range newReasons {
+		t.Columns = append(t.Columns, "lost_"+reason)
+	}
 	for _, agent := range r.Agents {
 		work := agent.Work
 		row := []any{agent.Agent, agent.Name, agent.Turns, agent.FairShare, work.Difference, agent.TakenOver}
@@ -216,8 +221,11 @@ func (r TurnsReport) table() report.Table {
 			row = append(row, lost[reason])
 		}
 		row = append(row, agent.AsAccountOwner, agent.Text)
-		row = append(row, work.ByTurn, work.AsOwner, work.ByHand, work.ByOtherRoutes, work.PassedOn, work.Kept, work.Share)
-		t.Rows = append(t.Rows, append(row, agent.Difference))
+		row = append(row, work.ByTurn, work.AsOwner, work.ByHand, work.ByOtherRoutes, work.PassedOn, work.Kept, work.Share, agent.Difference)
+		for _, reason := range newReasons {
+			row = append(row, lost[reason])
+		}
+		t.Rows = append(t.Rows, row)
 	}
 	return t
 }
