@@ -1,6 +1,10 @@
 package rulelint
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // checkReferences finds ids that do not exist.
 func checkReferences(rule *linter) {
@@ -85,9 +89,9 @@ func (j referenceChecker) checkTriggeredRule(pointer string, id store.RuleID) {
 		j.addReferenceError(UnknownRule, pointer, string(id), "rule %q does not exist: create it, or choose another rule", id)
 	case body == nil:
 		j.addWarning(NotPublished, pointer, "rule %q is %s, so this step has no effect: publish that rule", id, row.State)
-		if row.Draft.On.On != store.OnRule {
+		if trigger := cmp.Or(row.Live, &row.Draft).On.On; trigger != store.OnRule { // a paused rule resumes with its published version
 			j.addReferenceError(NotOnRule, pointer, string(id),
-				"rule %q runs on %s, so another rule cannot trigger it: set its trigger to %q", id, row.Draft.On.On, store.OnRule)
+				"rule %q runs on %s, so another rule cannot trigger it: set its trigger to %q", id, trigger, store.OnRule)
 		}
 	case body.On.On != store.OnRule:
 		j.addReferenceError(NotOnRule, pointer, string(id),
