@@ -190,7 +190,8 @@ func withoutEntries(list any, gone []reference) []any {
 func (p *Plan) keepRuleThatNamesAbsent(rule Resource, view cli.Doc) {
 	isChanged := func(f catalog.Field) bool { return isRuleDefinition(f.Pointer) && wouldChange(f, rule.Doc, view) }
 	starts := rule.Doc["state"] == statePublished && view["state"] != statePublished
-	if !starts && !slices.ContainsFunc(catalog.Rule.Fields, isChanged) {
+	publishesDraft := describesPublishedVersion(rule.Doc) && view["live"] == nil
+	if !starts && !publishesDraft && !slices.ContainsFunc(catalog.Rule.Fields, isChanged) {
 		return
 	}
 	absent := p.selectAbsent(listMentions(catalog.Rule, rule.Doc))

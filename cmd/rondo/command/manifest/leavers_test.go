@@ -420,9 +420,9 @@ func TestSkippedAdminDoesNotCountForPrune(t *testing.T) {
 	}
 }
 
-// The cluster publishes no rule for a team whose eligible members have all left, and says so.
+// The cluster publishes no rule for a team whose eligible members have all left, or for an agent who has lost access, and says so.
 var noEligibleMemberPattern = regexp.MustCompile(
-	`has no members, so conversations from this rule wait|is onboarded, so this step can never assign`)
+	`has no members, so conversations from this rule wait|is onboarded, so this step can never assign|assign.agent: .* has no access to inbox`)
 
 func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 	tier.Require(t, tier.CI)
