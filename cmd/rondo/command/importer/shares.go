@@ -36,11 +36,15 @@ func (r *nameIndex) findWeight(team, agent string) string {
 }
 
 // planMember adds the agent to a team, or changes their weight. Without a weight, the server gives them the team's usual one.
+// A team that was empty has none, and the server would copy the weight of the rows above.
 func (t *agentImporter) planMember(result *rowResult, team, weight string) {
 	path := "/v1/teams/" + url.PathEscape(team) + "/members/" + url.PathEscape(result.ID)
 	body := cli.Doc{}
 	result.writes = append(result.writes, httpapi.ImportWrite{Method: http.MethodPut, Path: path, Body: body})
 	if weight == "" {
+		if members, _ := t.index.teamsByID[team]["members"].([]any); len(members) == 0 {
+			body["weight"] = json.Number("1")
+		}
 		return
 	}
 	body["weight"] = json.Number(weight)

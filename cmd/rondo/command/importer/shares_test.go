@@ -41,8 +41,8 @@ func TestImportedAgentsGetShares(t *testing.T) {
 		}
 	}
 
-	n.mustRun("id,name,team,Gewicht\nf,F,Night,3\ng,G,Night,1\n", "import", "agents", "-", "--create-teams")
-	n.wantWeights("night", map[store.AgentID]uint8{"f": 3, "g": 1})
+	n.mustRun("id,name,team,Gewicht\nf,F,Night,3\nk,K,Night,\ng,G,Night,2\n", "import", "agents", "-", "--create-teams")
+	n.wantWeights("night", map[store.AgentID]uint8{"f": 3, "k": 1, "g": 2})
 	if team, _ := n.Copy().Teams.ByID("night"); team.Rotation.Strategy != store.Weighted {
 		t.Errorf("the new team has the strategy %s, want weighted", team.Rotation.Strategy)
 	}
