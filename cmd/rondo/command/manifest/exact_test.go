@@ -297,6 +297,17 @@ func TestEarlierExportRestoresDeputiesAndCaptchasAndKeepsPersonalCalendars(t *te
 	n.wantSettled(file, "--exact", "--prune")
 }
 
+func TestRestoredAgentStaysTheDeputyOfAnEarlierOne(t *testing.T) {
+	const file = "agents: {ana: {standing_deputy: ben}, ben: {}}"
+	n := startNode(t)
+	n.apply(file)
+	n.mustSend("DELETE /v1/agents/ben")
+	n.apply(file, "--exact", "--restore-access=ben")
+	n.wantRemarks("!access_kept", "!setting_kept")
+	n.wantValues("agents/ana /standing_deputy ben")
+	n.wantSettled(file, "--exact")
+}
+
 func TestExactMovesAddressesAndReplacesANotifier(t *testing.T) {
 	const format = `inboxes: {%s: {channel: {kind: sms, address: "+15550100"}}}
 connectors: {%[1]s: {kind: slack}}

@@ -47,6 +47,20 @@ func (p *Plan) findAbsent(ctx context.Context, c *client.Client) error {
 		}
 		p.isAbsent[ref] = isMarkedDeleted(err)
 	}
+	return p.unmarkRestored(ctx, c)
+}
+
+// unmarkRestored decides which deleted agents return before any agent is planned, because an earlier one may name them as deputy.
+func (p *Plan) unmarkRestored(ctx context.Context, c *client.Client) error {
+	for _, resource := range p.resources {
+		if resource.Kind != catalog.Agent || !p.isAbsent[resource.reference()] {
+			continue
+		}
+		delete(p.isAbsent, resource.reference())
+		if err := p.keepRemovals(ctx, c, resource, nil); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
