@@ -152,7 +152,9 @@ func (h *accessHistory) removeAccess() {
 	h.send(http.MethodPatch, "/v1/inboxes/open", cli.Doc{"access": []cli.Doc{{"agent": agent(0)}}})
 	h.send(http.MethodPatch, "/v1/agents/"+agent(1), cli.Doc{"suspended": true})
 	h.send(http.MethodPatch, "/v1/agents/"+agent(2), cli.Doc{"role": "agent"})
-	h.send(http.MethodPatch, "/v1/agents/"+agent(3), cli.Doc{"role": roleNames[min(1, h.roles[order[3]])]})
+	if row, _ := h.node.Copy().Agents.ByID(store.AgentID(agent(3))); row.Role.String() == "admin" {
+		h.send(http.MethodPatch, "/v1/agents/"+agent(3), cli.Doc{"role": "supervisor"})
+	}
 	v := h.node.Copy()
 	for group := range v.Groups.AscendByID("") {
 		for _, member := range group.Members[:len(group.Members)/2] {
