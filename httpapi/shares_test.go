@@ -109,7 +109,7 @@ func TestFairnessCSVHasDifferenceOfWork(t *testing.T) {
 	id := getReport[struct{ Items []struct{ ID string } }](t, d.h, "/v1/conversations?assignee=a").Items[0].ID
 	d.send("PUT", "/v1/conversations/"+id+"/assignee", `{"agent":"b"}`)
 	got := doRequest(d.h, "GET", "/v1/reports/turns?format=csv", "").body
-	for _, want := range []string{"fair_share,difference,", "\na,A,2,2,-1,", "\nb,B,2,2,1,", ",3,2,0\r\n"} {
+	for _, want := range []string{"fair_share,difference,", "\na,A,2,2,-1,", "\nb,B,2,2,1,", ",3,2,0,0\r\n"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got %s, want it to contain %q", got, want)
 		}
