@@ -155,6 +155,11 @@ func (w *capacityFixture) applyAndCheck(items ...Item) {
 		if d == nil {
 			continue
 		}
+		if undone, ok := w.state.Records.ByID(rec.Undoes); ok && d.PreviousAssignee == undone.Decision.Assignee {
+			if undone.Decision.IsAutomatic() && !undone.Decision.Turn {
+				w.refund(undone)
+			}
+		}
 		w.coverage[d.Kind.String()]++
 		w.coverage["on "+d.Trigger.String()]++
 		for _, p := range d.Skipped {
@@ -183,7 +188,7 @@ func (w *capacityFixture) applyAndCheck(items ...Item) {
 	w.checkNoFreeSlotWhileQueued()
 }
 
-// refund returns the rate allowance that a refunded turn used.
+// refund returns the rate allowance that a refunded turn or an undone assignment used.
 func (w *capacityFixture) refund(turn store.Record) {
 	key := [2]uint32{uint32(turn.Team), uint32(turn.Decision.Assignee)}
 	if i := slices.Index(w.assignedAt[key], turn.TimeMs); i >= 0 && turn.Decision.Assignee != turn.Decision.PreviousAssignee {

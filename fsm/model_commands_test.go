@@ -154,6 +154,7 @@ func (d *model) putTeam(id, name string, members []string, rules modelSettings) 
 		old = append(old, *m)
 	}
 	around := t.membersInTurnOrder(wholeRing)
+	keepsRules := fmt.Sprint(t.rules) == fmt.Sprint(rules)
 	t.name, t.rules = name, rules
 	d.setMembers(t, members, rerank, around)
 	unmoved := func(a modelMember, b *modelMember) bool { return a.agent == b.agent && a.rank == b.rank }
@@ -172,7 +173,9 @@ func (d *model) putTeam(id, name string, members []string, rules modelSettings) 
 	for _, m := range t.ring() {
 		d.updateEligibility(t, m, accepted[m])
 	}
-	if t.episode != nil {
+	joins := func(m *modelMember) bool { _, stays := accepted[m]; return !stays }
+	mayUnblock := !keepsRules || slices.ContainsFunc(t.members, joins)
+	if t.episode != nil && (mayUnblock || !t.episode.unserved) { // otherwise the end of the entry resumes the queue
 		d.serveQueue(t, "team.changed")
 	}
 	d.serveOwners("team.changed")
