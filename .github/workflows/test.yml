@@ -16,7 +16,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     container:
-      image: golang:1.26-bookworm # .ci/run needs Debian and root
+      image: golang:1.27-bookworm # .ci/run needs Debian and root
       options: --privileged --init --volume /tmp # the tests create namespaces, and FUSE and overlay mounts
     steps:
       - uses: actions/checkout@v5
@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
       - uses: actions/cache@v4
         with:

@@ -108,7 +108,7 @@ func goTestEvents(t *testing.T, body string) string {
 			t.Fatal(err)
 		}
 	}
-	write("go.mod", "module example/a\n\ngo 1.26\n")
+	write("go.mod", "module example/a\n\ngo 1.27\n")
 	write("a.go", "package a\n")
 	if body != "" {
 		write("a_test.go", "package a\n\nimport (\n\t\"fmt\"\n\t\"os\"\n\t\"testing\"\n)\n\nvar _, _ = fmt.Println, os.Exit\n\n"+body+"\n")

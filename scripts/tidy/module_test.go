@@ -27,7 +27,7 @@ var pins = map[string]pinnedVersion{
 	"github.com/hashicorp/raft-boltdb/v2": {version: "v2.3.1", why: "tested with the pinned versions of raft and bbolt"},
 	"github.com/hashicorp/memberlist":     {version: "v0.6.0", why: "v0.7.0 needs go-metrics v0.7.0, which raft-boltdb cannot build with"},
 	"github.com/hashicorp/go-metrics":     {version: "v0.6.1", orOlder: true, why: "v0.7.0 dropped the package compat that raft-boltdb imports"},
-	"go.etcd.io/bbolt":                    {version: "v1.5.0", why: "raft-boltdb requires only v1.3.5"},
+	"go.etcd.io/bbolt":                    {version: "v1.5.1", why: "raft-boltdb requires only v1.3.5"},
 }
 
 // checkPinnedModules reports pinned modules that are missing, replaced or at another version.
@@ -123,7 +123,7 @@ func TestCheckPinnedModules(t *testing.T) {
 	}
 	wantFindings(t, checkPinnedModules, []ruleCase{
 		{"newer raft", source("raft v1.7.3", "raft v1.7.4"), "hashicorp/raft v1.7.4 is pinned to v1.7.3"},
-		{"older bbolt", source("bbolt v1.5.0", "bbolt v1.4.0"), "bbolt v1.4.0 is pinned to v1.5.0"},
+		{"older bbolt", source("bbolt v1.5.1", "bbolt v1.4.0"), "bbolt v1.4.0 is pinned to v1.5.1"},
 		{"newer metrics", source("go-metrics v0.6.1", "go-metrics v0.7.0"), "go-metrics v0.7.0 is pinned to v0.6.1"},
 		{"no memberlist", source("\tgithub.com/hashicorp/memberlist v0.6.0\n", ""), "memberlist v0.6.0 is not required"},
 		{"replace", source("\n)\n", "\n)\n\nreplace github.com/hashicorp/raft => ../raft\n"), "go.mod:11: replace"},

@@ -1,1 +1,1 @@
-import{t as e}from"./ListField.js";import{w as t}from"./formControls.js";function n(n){return t(e,{kind:`ids`,...n})}var r=(e,t)=>Object.entries(e).find(([e])=>e===t||e.startsWith(`${t}/`))?.[1];export{r as n,n as t};
+import{t}from"./ListField.js";import{w as e}from"./formControls.js";function n(n){return e(t,{kind:`ids`,...n})}var r=(t,e)=>Object.entries(t).find(([t])=>t===e||t.startsWith(`${e}/`))?.[1];export{r as n,n as t};
