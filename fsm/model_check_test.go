@@ -339,6 +339,7 @@ func (w *invariantChecker) checkRevisions(t *rapid.T, s *store.State) {
 		revision := row.Revision
 		was := old.Revision
 		old.Revision, row.Revision, old.Latest, row.Latest = 0, 0, 0, 0 // an appended message is not a change
+		old.QueuedOwner = row.QueuedOwner                               // a copy of the contact's owner, which no response shows
 		judge(row.ID, was, revision, reflect.DeepEqual(old, row))
 	}
 	for row := range s.Agents.All() {
