@@ -37,7 +37,7 @@ func writeFile(t *testing.T, path string, body []byte) {
 // newIdentityFile creates an identity file and returns its path and recipient.
 func newIdentityFile(t *testing.T) (path string, to *age.X25519Recipient) {
 	t.Helper()
-	id, err := age.GenerateX25519Identity()
+	id, err := age.GenerateX25519Identity() //nolint:staticcheck // users have such keys
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -44,7 +44,7 @@ func CompressSegment(s Segment) Segment {
 		first, _, _ := PeekNextRecord(rest)
 		size := blockSize(rest)
 		blocks = append(blocks, compressedBlock{first, uint32(offset), uint32(len(all))})
-		buffer = s2.Encode(buffer[:cap(buffer)], rest[:size])
+		buffer = s2.Encode(buffer[:cap(buffer)], rest[:size]) //nolint:staticcheck // its successor is one more module
 		all, offset = append(all, buffer...), offset+size
 	}
 	return Segment{First: s.First, FirstMs: s.FirstMs, Compressed: slices.Clone(all), Blocks: blocks}

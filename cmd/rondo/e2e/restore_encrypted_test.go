@@ -19,7 +19,7 @@ func TestRestoreEncrypted(t *testing.T) {
 	t.Parallel()
 	dir, keys := t.TempDir(), t.TempDir()
 	key := func(name string) (file, recipient string) {
-		id, err := age.GenerateX25519Identity()
+		id, err := age.GenerateX25519Identity() //nolint:staticcheck // users have such keys
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,7 +14,7 @@ type ExchangeKey struct{ identity *age.X25519Identity }
 
 // NewExchangeKey generates a key pair.
 func NewExchangeKey() (ExchangeKey, error) {
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateX25519Identity() //nolint:staticcheck // nodes of 0.21.0 accept no other kind
 	if err != nil {
 		return ExchangeKey{}, fmt.Errorf("generate a key pair for the key exchange: %w", err)
 	}
@@ -26,7 +26,7 @@ func (t ExchangeKey) PublicKey() string { return t.identity.Recipient().String()
 
 // ExportFor encrypts this node's keys for the ExchangeKey with the given public key.
 func (k *Keyring) ExportFor(publicKey string) ([]byte, error) {
-	to, err := age.ParseX25519Recipient(publicKey)
+	to, err := age.ParseX25519Recipient(publicKey) //nolint:staticcheck // see NewExchangeKey
 	if err != nil {
 		return nil, fmt.Errorf("send keys to another node: %w", err)
 	}

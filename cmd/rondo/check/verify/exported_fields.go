@@ -60,9 +60,9 @@ var typeFields = splitLists(map[string]string{
 		"conversation.service_level_breached conversation.service_level_met conversation.snoozed conversation.tagged " +
 		"conversation.transferred conversation.unassigned conversation.untagged decision.undone assignment.message_due " +
 		"message.received message.sent lead.worked": "conversation contact",
-	"conversation.opened conversation.priority_changed":                        "conversation contact priority",
-	"conversation.reminded":                                                    "conversation contact agent",
-	"conversation.escalated":                                                   "conversation contact escalation",
+	"conversation.opened conversation.priority_changed": "conversation contact priority",
+	"conversation.reminded":                             "conversation contact agent",
+	"conversation.escalated":                            "conversation contact escalation",
 	"offer.made offer.accepted offer.declined offer.timed_out offer.withdrawn": "conversation contact agent offer",
 
 	"agent.preferences_changed agent.presence_plan_cancelled agent.redistributed agent.released agent.invited " +

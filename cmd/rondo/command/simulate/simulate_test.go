@@ -162,8 +162,8 @@ func TestEncryptedBackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rightKey, _ := age.GenerateX25519Identity()
-	wrongKey, _ := age.GenerateX25519Identity()
+	rightKey, _ := age.GenerateHybridIdentity()
+	wrongKey, _ := age.GenerateHybridIdentity()
 	var b bytes.Buffer
 	w, err := age.Encrypt(&b, rightKey.Recipient())
 	if err != nil {
