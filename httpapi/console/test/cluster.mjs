@@ -123,7 +123,7 @@ export function sendCustomerMessage(node, name, inbox = "sms", headers = {}) {
 
 /** Polls until `read` returns `expected`, for a change that a page has the cluster make. */
 export async function eventually(read, expected) {
-  for (const end = Date.now() + 20_000; Date.now() < end && !isDeepStrictEqual(await read(), expected); ) await setTimeout(25);
+  for (const end = Date.now() + 20_000; Date.now() < end && !isDeepStrictEqual(await read(), expected);) await setTimeout(25);
   assert.deepEqual(await read(), expected);
 }
 
@@ -174,7 +174,7 @@ function countRequests() {
  */
 export const waitUntilSettled = (page) =>
   page.evaluate(async () => {
-    for (let quiet = 0; quiet < 4; ) {
+    for (let quiet = 0; quiet < 4;) {
       await new Promise(requestAnimationFrame);
       quiet = window.requests === 0 && document.querySelector("h1") && !document.querySelector("[aria-busy=true]") ? quiet + 1 : 0;
     }

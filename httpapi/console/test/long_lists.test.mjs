@@ -40,7 +40,7 @@ function scrollToEnd(box) {
     const seen = new Set();
     let max = 0;
     const frame = () => new Promise(requestAnimationFrame);
-    for (let still = 0; still < 60; ) {
+    for (let still = 0; still < 60;) {
       const rows = Array.from(list.querySelectorAll("li, tbody tr"), (row) => row.ariaPosInSet ?? row.ariaRowIndex);
       max = Math.max(max, rows.length);
       for (const row of rows) seen.add(row);

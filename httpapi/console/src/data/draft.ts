@@ -187,7 +187,7 @@ async function saveWithConflictRetry<R extends { revision: number }, F>(
   form: F,
   changed: Array<keyof F>,
 ) {
-  for (let row = seen; ; ) {
+  for (let row = seen; ;) {
     try {
       return { done: true, row: await source.change(form, changed).send(row.revision ? { match: `"${row.revision}"` } : { create: true }) };
     } catch (error) {

@@ -12,7 +12,7 @@ const giveUpMs = 5000;
 
 /** Watches the stream's node, which is "" while disconnected. Calls `giveUp` if it does not respond. */
 export async function watchForStall(current: () => { node: string; heardAt: number }, giveUp: (node: string) => void): Promise<never> {
-  for (let pause = quietMs; ; ) {
+  for (let pause = quietMs; ;) {
     await new Promise((done) => setTimeout(done, pause));
     const { node, heardAt } = current();
     pause = Math.min(quietMs, heardAt + quietMs - Date.now());

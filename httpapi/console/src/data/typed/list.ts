@@ -18,7 +18,7 @@ const toDistinct = (values: string[]) => [...new Set(values.map((value) => value
 export function readList(text: string): Reading<string[]> {
   const whole: string[] = [];
   const split: string[] = [];
-  for (let rest = text; rest.trim(); ) {
+  for (let rest = text; rest.trim();) {
     const [entry, quoted, plain = ""] = nextEntry.exec(rest) ?? [];
     if (!entry) return unreadable;
     const value = quoted ?? plain;

@@ -29,7 +29,7 @@ export async function fetchAuditPage(filters: AuditFilters, before: string): Pro
   const lines: AuditEntry[] = [];
   let until = before ? Date.parse(before) : Date.now() + minute;
   const first = Date.now() - year;
-  for (let length = 10 * minute; until > first && lines.length < pageSize; ) {
+  for (let length = 10 * minute; until > first && lines.length < pageSize;) {
     const since = until - length;
     const query = {
       since: new Date(since).toISOString(),
