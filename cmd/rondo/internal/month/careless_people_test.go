@@ -149,6 +149,7 @@ func (o *office) planTimeOff() {
 	enter := func(w *worker, absence period, deputy store.AgentID) {
 		w.timeOff = append(w.timeOff, absence)
 		plan := fsm.PutPresence{Agent: w.id, Status: "away", From: timestamp(absence.from), Until: timestamp(absence.until), Deputy: deputy}
+		plan.KeepPlans = new(true) // older feature levels replace a plan by default
 		o.clock.MustApply(supervisor, plan)
 	}
 	if o.hasVacation && !o.hasStaffVacations {
