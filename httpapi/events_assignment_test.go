@@ -195,7 +195,7 @@ func (g securedAPI) subscribedEvents(t *testing.T, token, after, query, members 
 		if err := json.Unmarshal(body, &e); err != nil {
 			t.Fatal(err)
 		}
-		return fmt.Sprintf("%s %s%s %s", e.Type, e.Data.Assignment, e.Data.Ownership, e.Data.Submissions)
+		return fmt.Sprintf("%s %s%s %s", e.Type, string(e.Data.Assignment), string(e.Data.Ownership), string(e.Data.Submissions))
 	}
 	g.mustRequest(t, "admin", "PUT", "/v1/webhooks/hook", `{"name":"X","url":"https://crm.example.com/","off":true,`+members+`}`)
 	v := g.fakeCluster.View(0)

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -36,7 +37,8 @@ func decodeLoose(raw []byte, into any) ([]Event, error) {
 	var mismatch *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &mismatch):
-		return []Event{unknownEvent("unexpected form of " + cmp.Or(mismatch.Field, "the body"))}, nil
+		field := arrayIndexPattern.ReplaceAllString(mismatch.Field, "") // each distinct type uses up a label of a metric
+		return []Event{unknownEvent("unexpected form of " + cmp.Or(field, "the body"))}, nil
 	case err != nil:
 		return nil, reject(Unreadable, "the body is not JSON: select JSON in the provider's webhook settings")
 	}
@@ -116,3 +118,5 @@ func (o looseObject) text(path ...string) string {
 	_ = json.Unmarshal(o, &value) // a missing member leaves it empty
 	return string(value)
 }
+
+var arrayIndexPattern = regexp.MustCompile(`\.[0-9]+\b`)

@@ -112,8 +112,7 @@ func parseDescription(text string) (d description, err error) {
 	decoder.DisallowUnknownFields()
 	err = decoder.Decode(&d)
 	if mismatch, found := errors.AsType[*json.UnmarshalTypeError](err); found {
-		path := strings.ReplaceAll(mismatch.Field, ".requestTemplate", "") // the decoder also names embedded structs
-		field := cmp.Or(strings.ToLower(path), "the description")
+		field := cmp.Or(mismatch.Field, "the description")
 		return d, fmt.Errorf("%s: a JSON %s is not allowed here; see /manual/ticket-systems#describe-another-system", field, mismatch.Value)
 	}
 	if err != nil {

@@ -95,7 +95,7 @@ func TestInvalidDescriptionNamesTheField(t *testing.T) {
 		{`"/state"`, `"state"`, "ticket.status: enter a JSON pointer"},
 		{`"title"`, `"subject"`, "ticket.subject: unknown field"},
 		{`"snoozed"`, `"paused"`, `unknown field "paused"`},
-		{`["waiting"]`, `[true]`, "snoozed: a JSON bool is not allowed"},
+		{`["waiting"]`, `[true]`, "snoozed.0: a JSON bool is not allowed"},
 		{`"/users"}`, `7}`, "users.result: a JSON number is not allowed"},
 		{`"Authorization"`, `""`, "auth.header"},
 		{`"link"`, `"statuses": {"path": "/api/states", "name": "/name"}, "link"`, "statuses.type: enter a JSON pointer"},
