@@ -1,12 +1,13 @@
 package reports
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/teams"
-	"github.com/rondohq/rondo/rotation"
 )
 
 // A TurnsReport is the distribution of turns among agents.
@@ -200,7 +201,8 @@ func hundredthsToTurns(hundredths int) float64 { return float64(hundredths) / 10
 // one that the console, the CLI and the text show. Spreadsheets and scripts read columns by position, so new reasons go last.
 func (r TurnsReport) table() report.Table {
 	reasons := store.SkipReasonNames()
-	reasons, newReasons := reasons[:rotation.NoAccount], reasons[rotation.NoAccount:]
+	firstNew := slices.Index(reasons, "not_admitted")
+	reasons, newReasons := reasons[:firstNew], reasons[firstNew:]
 	t := report.Table{Columns: []string{"agent", "name", "turns", "fair_share", "difference", "taken_over"}}
 	for _, reason := range reasons {
 		t.Columns = append(t.Columns, "lost_"+reason)
