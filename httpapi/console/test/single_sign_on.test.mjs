@@ -26,6 +26,8 @@ const provider = new Provider(issuer, {
   ],
   claims: { email: ["email"], profile: ["name"] },
   features: { backchannelLogout: { enabled: true } },
+  // By default, the issuer calls no loopback address, and the node under test has one.
+  fetch: (url, options) => fetch(url, String(url) === `${signOnUrl}/logout` ? { ...options, dispatcher: undefined } : options),
   findAccount: (_, id) => ({
     accountId: id,
     claims: () => ({ sub: id, name: `User ${id}`, email: changedAddresses[id] ?? `${id}@company.example` }),
