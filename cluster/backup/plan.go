@@ -24,8 +24,9 @@ type Plan struct {
 func ParseEncryptionRecipients(texts []string) ([]age.Recipient, error) {
 	var list []age.Recipient
 	for _, text := range texts {
-		parsed, err := age.ParseRecipients(strings.NewReader(text)) //nolint:staticcheck // existing settings name X25519 keys
-		if err != nil {                                             // only the start is shown, since it may be a secret key
+		//nolint:staticcheck // existing settings name X25519 keys
+		parsed, err := age.ParseRecipients(strings.NewReader(text))
+		if err != nil { // only the start is shown, since it may be a secret key
 			return nil, fmt.Errorf("%.16q is not a recipient: use a public key from age-keygen, age1... or age1pq1...; SSH keys and plugins are not supported", text)
 		}
 		list = append(list, parsed...)
