@@ -9,7 +9,7 @@ import (
 
 // An escalation ends with an answer or an alert. The colleague who gets a conversation from `next` may be at lunch too, so
 // where replies are reported, the step runs again for each silent assignee. When it has no move left, or has tried everyone
-// at work, the customer is listed as waiting and supervisors are told.
+// at work, the customer is listed as waiting and supervisors are notified.
 //
 // A step counts from the start of the assignment, so each move would postpone the other steps. Their time is therefore carried
 // over: that of a `supervisors` step at every move, and that of the other actions at a repeated one. For the same reason, `next`

@@ -142,6 +142,21 @@ func TestUntriedColleagueWhoArrivesGetsTheCustomer(t *testing.T) {
 	h.wantCustomersWaiting()
 }
 
+func TestRestoredStepRetriesItsBlockedEscalations(t *testing.T) {
+	sales := PutTeam{ID: "sales", Name: "Sales", Escalations: []EscalationSettings{afterNoReply(5, "next")}}
+	h := newSilentFloorHarness(t, store.MaxFeatureLevel, 1, sales)
+	kim := h.sendText("web", "kim", "", nil)
+	h.runClock(10 * 60_000)
+	sales.Members = []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
+	without := sales
+	without.Escalations = []EscalationSettings{afterNoReply(60, "supervisors")}
+	h.mustApply(without)
+	h.mustApply(setAvailable(1))
+	h.mustApply(sales)
+	h.runClock(60_000)
+	h.wantEscalations(kim, "0:A 10:B")
+}
+
 func TestBusyColleagueCausesNoAlertYet(t *testing.T) {
 	sales := PutTeam{Escalations: []EscalationSettings{afterNoReply(5, "next")}, Capacity: &CapacitySettings{Open: new(uint32(1))}}
 	h := newSilentFloorHarness(t, store.MaxFeatureLevel, 3, sales)

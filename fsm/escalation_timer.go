@@ -27,7 +27,6 @@ func (tx *Tx) updateEscalation(rec *store.Record, c *store.Conversation) {
 	}
 	c.Escalation = tx.escalationAfterRecord(rec, c)
 	tx.setEscalationTimer(c)
-	tx.scheduleRetryOf(c)
 }
 
 // escalationAfterRecord returns c's escalation state after rec.
@@ -150,7 +149,7 @@ func countAssignmentsSinceOpen(s *store.State, at store.RecordPosition) (n uint8
 	return n
 }
 
-// setEscalationTimer sets c's timer for the next step, or stops it. The caller stores c.
+// setEscalationTimer sets c's timer for the next step, or stops it, and schedules the retry of a blocked step. The caller stores c.
 func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 	blocked, leftWaiting := len(listBlockedSteps(tx.State, c)) > 0, isLeftWaiting(tx.State, c)
 	if blocked != c.Escalation.Blocked || leftWaiting != c.Escalation.LeftWaiting {
@@ -161,6 +160,7 @@ func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 	if blocked && servesLongestWaiting(tx.State) {
 		c.Escalation = new(*c.Escalation)
 		c.Escalation.Seq = tx.queueAssignmentIn(c, store.Team{}).QueueSeq
+		tx.scheduleRetryOf(c)
 	}
 	_, _, due, _ := NextEscalation(tx.State, *c)
 	e := c.Escalation
