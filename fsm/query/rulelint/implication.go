@@ -113,8 +113,10 @@ func expandShorthand(c *store.Condition) *store.Condition {
 		}
 	case "conversation.source", "conversation.ad", "conversation.landing_page":
 		as.Field = strings.Replace(c.Field, ".", ".attribute.", 1)
+	default:
+		return c
 	}
-	return &as
+	return new(as)
 }
 
 func leafImplies(b, a *store.Condition) bool {

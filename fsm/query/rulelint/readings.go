@@ -22,8 +22,10 @@ func withImpliedReading(c *store.Condition) *store.Condition {
 		explicit.AnyCase = true
 	case reading != "" && reading != store.ReadAsNumber && allSatisfy(c.Operands(), isReadable):
 		explicit.ReadAs = reading
+	default:
+		return c
 	}
-	return &explicit
+	return new(explicit)
 }
 
 // readingImplies is leafImplies for two comparisons of one field, of which at least one has a reading.
