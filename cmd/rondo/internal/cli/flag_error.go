@@ -3,6 +3,8 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"math/big"
+	"strings"
 
 	"github.com/spf13/pflag"
 )
@@ -13,5 +15,22 @@ func ExplainFlagError(err error) error {
 	if !isInvalid {
 		return err
 	}
-	return fmt.Errorf("--%s is %q: %w", invalid.GetFlag().Name, invalid.GetValue(), invalid.Unwrap())
+	reason := invalid.Unwrap()
+	if isIntegerOverflow(invalid) {
+		reason = errors.New("use a number closer to zero")
+	}
+	return fmt.Errorf("--%s is %q: %w", invalid.GetFlag().Name, invalid.GetValue(), reason)
+}
+
+// isIntegerOverflow reports whether an integer flag got an integer that its type cannot hold. pflag says that it is no integer.
+func isIntegerOverflow(invalid *pflag.InvalidValueError) bool {
+	number, isInteger := new(big.Int).SetString(invalid.GetValue(), 0)
+	if !isInteger {
+		return false
+	}
+	flagType := invalid.GetFlag().Value.Type()
+	if strings.HasPrefix(flagType, "uint") {
+		return number.Sign() > 0
+	}
+	return strings.HasPrefix(flagType, "int")
 }
