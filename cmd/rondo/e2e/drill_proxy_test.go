@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http/httptest"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/rondohq/rondo/scripts/tier"
@@ -123,21 +122,13 @@ func TestDrillJudgesLastingProxyFaults(t *testing.T) {
 	runProxyCases(t, slowProxyCases)
 }
 
-// runProxyCases runs more cases at once than t.Parallel would, because they mostly wait.
 func runProxyCases(t *testing.T, cases []proxyCase) {
 	shared := newSingleNodeServer(t, "n1")
 	shared.start(t)
 	shared.awaitReady(t)
-	slots := make(chan struct{}, 8)
-	var running sync.WaitGroup
-	for _, c := range cases {
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			t.Run(c.name, func(t *testing.T) { c.runDrill(t, shared) })
-		})
-	}
-	running.Wait()
+	runWaitingCases(cases, 8, func(c proxyCase) {
+		t.Run(c.name, func(t *testing.T) { c.runDrill(t, shared) })
+	})
 }
 
 func (c proxyCase) runDrill(t *testing.T, shared *testServer) {

@@ -33,6 +33,20 @@ func acquireClusterSlot(t *testing.T) {
 	t.Cleanup(func() { <-clusterSlots })
 }
 
+// runWaitingCases runs more cases at once than t.Parallel would. It is for cases that mostly wait.
+func runWaitingCases[Case any](cases []Case, atOnce int, run func(Case)) {
+	slots := make(chan struct{}, atOnce)
+	var running sync.WaitGroup
+	for _, c := range cases {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			run(c)
+		})
+	}
+	running.Wait()
+}
+
 // A process is a child process that a test has started.
 type process struct {
 	name    string

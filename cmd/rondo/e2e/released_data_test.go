@@ -69,10 +69,9 @@ func (s *testServer) setClockTo(t *testing.T, recorded time.Time) {
 func TestOpensDataDirectoryOfRelease(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	for _, r := range released.Releases {
+	acquireClusterSlot(t)
+	runWaitingCases(released.Releases, 3, func(r released.Release) {
 		t.Run(r.Name(), func(t *testing.T) {
-			t.Parallel()
-			acquireClusterSlot(t)
 			want, all := readRecording(t, r).Data, newTestServers(t, 3)
 			unpackReleasedData(t, r, all[0].dir)
 			for _, s := range all {
@@ -87,7 +86,7 @@ func TestOpensDataDirectoryOfRelease(t *testing.T) {
 			wantSameResponses(t, releasedState(t, r), want, clientsOf(all))
 			stopAll(t, all)
 		})
-	}
+	})
 }
 
 // TestRestoresSnapshotOfRelease checks that restoring a release's snapshot gives the same cluster with
@@ -95,10 +94,9 @@ func TestOpensDataDirectoryOfRelease(t *testing.T) {
 func TestRestoresSnapshotOfRelease(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	for _, r := range released.Releases {
+	acquireClusterSlot(t)
+	runWaitingCases(released.Releases, 4, func(r released.Release) {
 		t.Run(r.Name(), func(t *testing.T) {
-			t.Parallel()
-			acquireClusterSlot(t)
 			want, s := readRecording(t, r).Snapshot, newSingleNodeServer(t, "m1")
 			restoreReleasedSnapshot(t, r, s)
 			restored := keepFeatureLevel(t, releasedState(t, r), s)
@@ -112,7 +110,7 @@ func TestRestoresSnapshotOfRelease(t *testing.T) {
 			wantSameResponses(t, releasedState(t, r), want, []nodeClient{s.nodeClient})
 			s.stop(t)
 		})
-	}
+	})
 }
 
 // keepFeatureLevel returns the restored state. A restore raises a very old level, at which the overdue timers then fire
