@@ -85,7 +85,7 @@ func (w *twoSiteWorld) failOverDuringPartition(writes int) (founder *siteMachine
 }
 
 func TestAbandonConfirmedFailover(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for name, c := range map[string]struct{ isUsed, hasMet bool }{
 		"unused":                            {},
 		"just as the old cluster gives way": {hasMet: true},

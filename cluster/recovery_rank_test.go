@@ -65,7 +65,7 @@ func TestProductionOutlastsAForgottenSuccessor(t *testing.T) {
 }
 
 func TestSuccessorMeetsTheOldSite(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	const unreplicated, accepted = 50, 3
 	for name, c := range map[string]struct {
 		later                int // the old site's writes after the recovery

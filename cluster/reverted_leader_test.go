@@ -72,7 +72,7 @@ func (w *twoSiteWorld) wantRevertReported(want bool) {
 }
 
 func TestStandbyKeepsWhatARevertedSiteLacks(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for name, c := range map[string]struct {
 		electionsBefore, electionsAfter, laterWrites int
 		restartsStandby, compacts                    bool

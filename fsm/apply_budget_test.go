@@ -132,7 +132,7 @@ func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
 // TestManyTimersAtOnce makes 10,000 alerts due at the same time. Each entry fires 256, oldest first, and each
 // alert fires exactly once.
 func TestManyTimersAtOnce(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	const teams = 10_000
 	h := newHarness(t)
 	h.mustApply(PutContact{ID: "p", Name: "P"})

@@ -13,7 +13,7 @@ import (
 // TestStateStopsGrowing runs a team of 20 for five years. It gets 50 new customers a day, and replaces an
 // agent every two months.
 func TestStateStopsGrowing(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	const agents, customersPerDay, daysPerHire = 20, 50, 61
 	emptyHeap := heapAfterCollection()
 	h := newHarness(t)

@@ -214,7 +214,7 @@ func (r oneServerRehearsal) moveToNewServer(old, replacement *machine.Machine) {
 }
 
 func TestOneServerBehindCaddy(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	r := newOneServerRehearsal(t, 1)
 	m := r.network.Machines[0]
 	r.startTrial(m)

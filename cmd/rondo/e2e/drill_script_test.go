@@ -57,7 +57,7 @@ func TestDrillScriptOfTheManual(t *testing.T) {
 }
 
 func TestDrillFollowsMembership(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 3)

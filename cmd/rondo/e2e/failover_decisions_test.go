@@ -10,7 +10,7 @@ import (
 // TestFailoverDecisions starts a successor after the old cluster has continued, and abandons it. It then does so
 // again and confirms it, and finally rolls back to a backup of the first cluster.
 func TestFailoverDecisions(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b")
 	primary, standby := c.machines[0], c.machines[1]
@@ -84,7 +84,7 @@ func TestAbandonKeepsTheOnlyWorkingCluster(t *testing.T) {
 
 // TestAdviceOnASmallStandbySite follows the status through a failover that is given up, and one that is completed.
 func TestAdviceOnASmallStandbySite(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "a", "a", "b")
 	siteA, standby := c.machines[:3], c.machines[3]

@@ -30,7 +30,7 @@ var longRaftTimeouts = []string{"--raft-heartbeat-ms=4000", "--raft-election-ms=
 // Every write of another client must succeed at the first try on each node, the leader must stay the
 // leader, and the flooding client must be told when to retry.
 func TestFloodDoesNotStarveOtherClients(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 3)

@@ -143,7 +143,7 @@ var inFlight = regexp.MustCompile(`(?m)^rondo_http_requests_in_flight (\d+)`)
 // TestSlowClients checks that hundreds of clients that idle, or send or read slowly, take no request slots
 // from others and are eventually disconnected.
 func TestSlowClients(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newSingleNodeServer(t, "n1")

@@ -54,7 +54,7 @@ func TestFrozenLeaderResumesAsFollower(t *testing.T) {
 // TestFrozenClusterExpiresNoLeases checks that an agent who sent heartbeats before and after a freeze
 // counts as present throughout. The cluster has one node, so no other can take over.
 func TestFrozenClusterExpiresNoLeases(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t, "--nodes", "1")
 	c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/heard", `{"name":"A"}`).want(t, 201, `{"id":"heard"}`)

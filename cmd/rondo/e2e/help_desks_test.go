@@ -136,7 +136,7 @@ func TestHelpDeskSync(t *testing.T) {
 // TestHelpDeskSyncRetriesFailures checks that rejected requests are retried, a request whose response was
 // lost is not applied twice, and a wrong token is reported where operators look.
 func TestHelpDeskSyncRetriesFailures(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	d := startHelpDeskCluster(t, "chatwoot", 1, "write")
 	d.addCustomerMessage("51")

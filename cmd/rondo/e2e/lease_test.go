@@ -15,7 +15,7 @@ import (
 // TestLeasesSurviveLeaderFailover kills the leader process. An agent who sends heartbeats must never be
 // marked as gone, and one who sends none must be.
 func TestLeasesSurviveLeaderFailover(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	for _, agent := range []string{"heard", "silent"} {

@@ -79,7 +79,7 @@ func TestResentFormsHaveTheirOriginalEffect(t *testing.T) {
 
 // The forgotten successor's import has more rows than production has writes.
 func TestStoppedSuccessorKeepsItsWrites(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	for _, decision := range []string{"--abandon", "--confirm"} {
 		t.Run(decision, func(t *testing.T) {

@@ -109,7 +109,7 @@ func TestGrowAndShrinkCluster(t *testing.T) {
 // TestReplaceDeadNodeManually kills a node under load and loses its disk. Under its old id the node is
 // rejected and says what to do. Once removed and started under a new id, it rejoins.
 func TestReplaceDeadNodeManually(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 3)

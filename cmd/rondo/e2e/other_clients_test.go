@@ -26,7 +26,7 @@ func startSalesNode(t *testing.T, flags ...string) *testServer {
 // TestGeneratedGoClient runs a client from oapi-codegen, whose modules it downloads. It generates only the
 // operations that it calls, because the whole client has 200,000 lines.
 func TestGeneratedGoClient(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s, dir := startSalesNode(t), t.TempDir()

@@ -78,7 +78,7 @@ func (s *testServer) wantWebhookTest(t *testing.T, want string) {
 }
 
 func TestUpgradedClusterBypassesTheProxyUntilTold(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	receiver, _ := startOutsideReceiver(t)

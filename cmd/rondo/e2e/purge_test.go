@@ -91,7 +91,7 @@ func (s *testServer) kill(t *testing.T) {
 // TestErasedNameIsPurgedFromEveryDisk searches the data directories of three nodes: after a purge on
 // request, which one node misses, and after the deadline in an idle cluster.
 func TestErasedNameIsPurgedFromEveryDisk(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := startThreeServers(t)

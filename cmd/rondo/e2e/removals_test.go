@@ -137,7 +137,7 @@ func TestRejoinRepeatsRemovalsWithoutBackups(t *testing.T) {
 }
 
 func TestReversalRepeatsRemovals(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b")
 	primary, standby := c.machines[0], c.machines[1]
@@ -166,7 +166,7 @@ func (j joinMachine) runOnTerminal(args string, responses ...string) (output str
 
 // A cluster cannot tell this revert from a clone that has written to its destination.
 func TestRevertedServerRepeatsRemovalsOnlyOnRequest(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a")
 	server := c.machines[0]
@@ -209,7 +209,7 @@ func TestRevertedServerRepeatsRemovalsOnlyOnRequest(t *testing.T) {
 }
 
 func TestPrintedCommandsAnswerTheQuestionOfRemovals(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a")
 	server := c.machines[0]
@@ -230,7 +230,7 @@ func TestPrintedCommandsAnswerTheQuestionOfRemovals(t *testing.T) {
 }
 
 func TestDeclinedRemovalsStayDeclined(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a")
 	server := c.machines[0]
@@ -285,7 +285,7 @@ func TestRollbackUndoesAMistakenDeletion(t *testing.T) {
 }
 
 func TestRemovalsOfASiteThatNeverRejoins(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b")
 	primary, standby := c.machines[0], c.machines[1]

@@ -15,7 +15,7 @@ import (
 // TestRolledBackDisks: two data directories go back to earlier copies while the leader is paused,
 // so the cluster loses acknowledged writes. The old leader must stop, stay stopped, and list them.
 func TestRolledBackDisks(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := startThreeServers(t)

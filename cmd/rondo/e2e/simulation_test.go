@@ -12,7 +12,7 @@ import (
 
 // TestSimulationDoesNotAffectCluster runs simulations on all three nodes while conversations are assigned.
 func TestSimulationDoesNotAffectCluster(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t, "--demo", "--agents", "10")
 	w := startLoadWriter(t, c.nodes, "w.", writerPause)

@@ -56,7 +56,7 @@ func newLargeState(t *testing.T, contacts int) *store.State {
 // TestAliveWhileLoading checks that a loading server reports from the start that it is live, that it is not
 // ready, and why. It accepts no work, and stops at once on request.
 func TestAliveWhileLoading(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	state := newLargeState(t, 150_000)

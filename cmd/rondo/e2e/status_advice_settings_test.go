@@ -23,7 +23,7 @@ import (
 
 // TestAdviceOnVoters follows the advice on who votes, and where.
 func TestAdviceOnVoters(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 5)
@@ -82,7 +82,7 @@ func TestAdviceOnVoters(t *testing.T) {
 
 // TestAdviceOnLentVotes waits as advised, and then stops a node of the primary site while the standby is down.
 func TestAdviceOnLentVotes(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 4)
@@ -107,7 +107,7 @@ func TestAdviceOnLentVotes(t *testing.T) {
 
 // TestAdviceOnBackups follows the advice on backup settings.
 func TestAdviceOnBackups(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all, dir := newTestServers(t, 2), filepath.Join(t.TempDir(), "backups")

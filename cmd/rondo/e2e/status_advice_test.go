@@ -218,7 +218,7 @@ func TestAdviceOnNodes(t *testing.T) {
 
 // TestAdviceOnTime accepts the time of wrong clocks, and then follows the documented recovery.
 func TestAdviceOnTime(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s, backups := newTestServers(t, 1)[0], t.TempDir()

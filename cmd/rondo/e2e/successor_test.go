@@ -122,7 +122,7 @@ func TestFailoverWithLostWrites(t *testing.T) {
 // TestRehearsalsNeverStopProduction makes copies with a member's id, certificate, gossip key and backups. Each
 // runs beside production, which restarts and so asks for a successor.
 func TestRehearsalsNeverStopProduction(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b", "")
 	production, member, staging := c.machines[0], c.machines[1], c.machines[2]
