@@ -96,9 +96,9 @@ func formatUsage(cmd *cobra.Command) string {
 		return usage + formatFlagSummary(cmd, groups)
 	}
 	for _, flags := range splitFlags(cmd, groups) {
-		usage += formatSection(flags.Name(), flags.FlagUsages())
+		usage += formatSection(flags.Name(), formatFlags(flags))
 	}
-	usage += formatSection("Global Flags", cmd.InheritedFlags().FlagUsages())
+	usage += formatSection("Global Flags", formatFlags(cmd.InheritedFlags()))
 	if cmd.HasAvailableSubCommands() {
 		usage += "\nFor a command's flags and examples, run: " + cmd.CommandPath() + " COMMAND --help\n"
 	}
@@ -110,6 +110,20 @@ func formatSection(title, body string) string {
 		return ""
 	}
 	return "\n" + title + ":\n" + strings.TrimSuffix(body, "\n") + "\n"
+}
+
+// formatFlags describes the flags. pflag would write each switch as --name[=true|false], which widens every page.
+func formatFlags(flags *pflag.FlagSet) string {
+	shown := pflag.NewFlagSet(flags.Name(), pflag.ContinueOnError)
+	shown.SortFlags = flags.SortFlags
+	flags.VisitAll(func(flag *pflag.Flag) {
+		copied := *flag
+		if flag.Value.Type() == "bool" {
+			copied.Value = struct{ pflag.Value }{flag.Value} // hides the method IsBoolFlag
+		}
+		shown.AddFlag(&copied)
+	})
+	return shown.FlagUsages()
 }
 
 func formatCommands(commands []*cobra.Command) (text string) {
@@ -134,7 +148,7 @@ func formatCommandGroups(root *cobra.Command, showsAll bool) string {
 		}
 	}
 	if showsAll {
-		return described + formatSection("Flags", root.LocalFlags().FlagUsages())
+		return described + formatSection("Flags", formatFlags(root.LocalFlags()))
 	}
 	return described + formatSection("More commands", named) +
 		"\nFor a command's flags and examples, run: rondo COMMAND --help\nFor all commands with descriptions, run: rondo --help-all\n"
@@ -179,7 +193,7 @@ func formatFlagSummary(cmd *cobra.Command, groups []helpGroup) string {
 			}
 		})
 	}
-	return formatSection(sets[0].Name(), sets[0].FlagUsages()) +
+	return formatSection(sets[0].Name(), formatFlags(sets[0])) +
 		formatSection("More flags", "  "+strings.ReplaceAll(wrapWords(names), "\n", "\n  ")) +
 		"\nFor all flags with descriptions, run: " + cmd.CommandPath() + " --help-all\n"
 }
