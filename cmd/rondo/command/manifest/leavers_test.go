@@ -46,6 +46,16 @@ func (n *testNode) wantKept(file string, flags ...string) {
 	n.wantRemarks("(access_kept)")
 }
 
+func TestRestoreAccessTakesTrueAndFalse(t *testing.T) {
+	n := startNode(t)
+	const file = "agents: {ben: {suspended: false}}"
+	n.apply(file)
+	n.applyAsOther("agents: {ben: {suspended: true}}")
+	n.wantKept(file, "--restore-access=false")
+	n.apply(file, "--restore-access=true")
+	n.wantValues("agents/ben /suspended false")
+}
+
 func TestApplyUndoesOnlyItsOwnSuspensionsAndDemotions(t *testing.T) {
 	for _, test := range []struct {
 		history    []string // "other" or "own", and the fields

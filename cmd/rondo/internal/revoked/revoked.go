@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -27,10 +28,28 @@ type Exceptions []string
 
 // AddFlag adds --restore-access to cmd.
 func (e *Exceptions) AddFlag(cmd *cobra.Command) {
-	cmd.Flags().StringSliceVar((*[]string)(e), "restore-access", nil,
-		"undo removals of access that someone else made: all, or those of some agents, as in --restore-access=ana,ben")
-	cmd.Flags().Lookup("restore-access").NoOptDefVal = All
+	cmd.Flags().Var(e, "restore-access",
+		"undo removals of access that someone else made; to limit that to some agents, write --restore-access=ana,ben")
+	cmd.Flags().Lookup("restore-access").NoOptDefVal = "true"
 }
+
+// Set reads the flag, which is a switch that also takes a list of names.
+func (e *Exceptions) Set(value string) error {
+	switch value {
+	case "true":
+		*e = Exceptions{All}
+	case "false":
+		*e = nil
+	default:
+		*e = append(*e, strings.Split(value, ",")...)
+	}
+	return nil
+}
+
+func (e *Exceptions) String() string { return strings.Join(*e, ",") }
+
+// Type makes the help show the flag as a switch.
+func (e *Exceptions) Type() string { return "bool" }
 
 // Include reports whether the access of an agent or a group may be restored.
 func (e Exceptions) Include(name string) bool {
