@@ -124,7 +124,7 @@ func checkFreeMailDomains(j *linter) {
 // checkFieldsAreFilled finds comparisons with a field that has no value where the rule runs.
 func checkFieldsAreFilled(j *linter) {
 	on := j.body.On
-	lacksText := readsPreviews(j.body) && on.On != store.OnFormSubmitted && !j.keepsText() // a form needs no previews
+	lacksText := NeedsPreviews(j.body) && !j.keepsText()
 	severity := Error
 	if rule := j.state.Rules.Find(j.handle); rule != nil && rule.Live != nil && readsPreviews(*rule.Live) {
 		severity = Warning // the rule must stay editable
@@ -140,6 +140,11 @@ func checkFieldsAreFilled(j *linter) {
 			}
 		})
 	})
+}
+
+// NeedsPreviews reports whether a rule reads the text of messages. A form's text needs no previews.
+func NeedsPreviews(body store.RuleBody) bool {
+	return body.On.On != store.OnFormSubmitted && readsPreviews(body)
 }
 
 // keepsText reports whether an inbox of the rule keeps previews, or all of them get their text from forms.

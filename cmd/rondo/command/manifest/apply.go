@@ -185,6 +185,9 @@ func (p *Plan) stepFailedError(i int, err error) error {
 			problem.Rename(k, step.resource.fieldLocation(field.Pointer)+" "+cli.DottedPath(field.Pointer))
 		}
 	}
+	if errors.As(err, &problem) && problem.Code == "lint" {
+		hint += "\nTo publish the rule despite its lint errors, add force: true to it."
+	}
 	if errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
 		hint = strings.Replace(hint, "Fix the problem and run", "The resource was changed in the meantime. Run", 1)
 	}

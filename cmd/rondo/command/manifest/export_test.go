@@ -147,6 +147,37 @@ func TestExportCopiesAKeywordRuleWithoutPreviews(t *testing.T) {
 	wantFaithfulCopy(t, source)
 }
 
+func TestLintErrorNamesTheWayToPublishAnyway(t *testing.T) {
+	const file = `{inboxes: {chat: {}}, rules: {spam: {state: published, "on": {"on": conversation_opened, inbox: chat},
+		when: {field: conversation.text, op: has, value: casino}, steps: [{close: {}}]}}}`
+	const want = "add force: true"
+	_, err := startNode(t).run(file, "apply", "-f", "-")
+	if err == nil || !strings.Contains(cli.ErrorWithHint(err), want) {
+		t.Errorf("got %v, want an error with %q", err, want)
+	}
+}
+
+func TestExportCopiesAKeywordRuleOfAnInboxWithOnlyForms(t *testing.T) {
+	source := startNode(t)
+	source.mustSend(`PUT /v1/inboxes/web {"name":"Web"}`, `PUT /v1/contacts/kim {"name":"Kim","addresses":["kim@example.com"]}`,
+		`POST /v1/inboxes/web/forms {"form":"quote","from":{"address":"kim@example.com"}}`,
+		`PUT /v1/rules/spam {"name":"R","on":{"on":"conversation_opened","inbox":"web"},
+			"when":{"field":"conversation.text","op":"has","value":"casino"},"steps":[{"close":{}}]}`,
+		`POST /v1/rules/spam/publish`)
+	wantFaithfulCopy(t, source)
+}
+
+func TestExportForcesNoKeywordRuleWhoseInboxHasPreviews(t *testing.T) {
+	source := startNode(t)
+	source.mustSend(`PUT /v1/inboxes/chat {"name":"Chat","previews":true}`, `PUT /v1/inboxes/web {"name":"Web"}`,
+		`PUT /v1/rules/spam {"name":"R","on":{"on":"conversation_opened","inbox":"chat"},
+			"when":{"field":"conversation.text","op":"has","value":"casino"},"steps":[{"close":{}}]}`,
+		`POST /v1/rules/spam/publish`)
+	if file := source.export(); strings.Contains(file, "force: true") {
+		t.Errorf("the export forces the rule:\n%s", file)
+	}
+}
+
 // startNodeWithDeletedResources returns a cluster whose settings name a deleted resource of each kind.
 func startNodeWithDeletedResources(t *testing.T) *testNode {
 	n := startNode(t)

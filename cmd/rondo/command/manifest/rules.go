@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -90,16 +93,31 @@ func completeRule(ctx context.Context, c *client.Client, rule Resource) (cli.Doc
 		return rule.Doc, nil
 	}
 	var lint struct{ Findings []cli.Doc }
-	_, err := c.Do(ctx, http.MethodGet, rule.path()+"/lint?of=live", nil, &lint)
 	view := catalog.Merge(rule.Doc, live)
-	if slices.ContainsFunc(lint.Findings, rejectsCopy) {
+	if _, err := c.Do(ctx, http.MethodGet, rule.path()+"/lint?of=live", nil, &lint); err != nil {
+		return view, err
+	}
+	hasErrors := slices.ContainsFunc(lint.Findings, func(finding cli.Doc) bool { return finding["severity"] == "error" })
+	lacksText, err := lacksPreviews(ctx, c, live)
+	if hasErrors || lacksText {
 		cli.Set(view, catalog.ForcePublish, true)
 	}
 	return view, err
 }
 
-// rejectsCopy reports whether a published rule's lint finding is an error for a new rule. previews_off is
-// only a warning once the rule is published.
-func rejectsCopy(finding cli.Doc) bool {
-	return finding["severity"] == "error" || finding["code"] == "previews_off"
+// lacksPreviews reports whether a published rule needs previews, which none of its inboxes keeps. Its own lint cannot tell whether
+// a copy would be rejected: previews_off is an error only for a new rule, and not if the inbox's conversations are all forms.
+func lacksPreviews(ctx context.Context, c *client.Client, live cli.Doc) (bool, error) {
+	var body store.RuleBody
+	if err := json.Unmarshal(store.Must(json.Marshal(live)), &body); err != nil || !rulelint.NeedsPreviews(body) {
+		return false, err
+	}
+	inboxes, err := listOrGetSingleton(ctx, c, catalog.Inbox)
+	if err != nil {
+		return false, err
+	}
+	return !slices.ContainsFunc(inboxes, func(inbox cli.Doc) bool {
+		isCovered := body.On.Inbox == "" || inbox["id"] == string(body.On.Inbox)
+		return isCovered && inbox["previews"] == true
+	}), nil
 }
