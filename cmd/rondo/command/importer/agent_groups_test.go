@@ -80,7 +80,8 @@ func TestGroupsOfAgentsGiveTheResultOfSingleRows(t *testing.T) {
 	const stored = `
 agents: {ann: {name: Ann Berg, email: ann@example.com}, gone: {name: Gus Gone, email: gone@example.com}}
 teams: {sales: {name: Sales, members: [{agent: ann}]}, empty: {name: Empty}}`
-	for _, seed := range tier.Seeds(tier.Pick(1, 4, 30)) {
+	savedWrites := false // a file can have a repeated id in each group, whose rows are then sent alone
+	for _, seed := range tier.CoveringSeeds(tier.Pick(1, 4, 30)) {
 		file := drawAgentFile(rand.New(rand.NewPCG(seed, 0)))
 		args := []string{"import", "agents", "-", "--create-teams", fmt.Sprint("--available=", seed%2 == 0)}
 		play := func(inGroups bool) (results []string, writes uint64) {
@@ -105,8 +106,12 @@ teams: {sales: {name: Sales, members: [{agent: ann}]}, empty: {name: Empty}}`
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("seed %d (- single rows, + groups):\n%s", seed, diff)
 		}
-		if groupWrites >= singleWrites {
-			t.Errorf("seed %d: got %d writes with groups, want fewer than %d", seed, groupWrites, singleWrites)
+		if groupWrites > singleWrites {
+			t.Errorf("seed %d: got %d writes with groups, want at most %d", seed, groupWrites, singleWrites)
 		}
+		savedWrites = savedWrites || groupWrites < singleWrites
+	}
+	if !savedWrites {
+		t.Error("no file was imported in groups")
 	}
 }
