@@ -157,6 +157,33 @@ func TestRestoredStepRetriesItsBlockedEscalations(t *testing.T) {
 	h.wantEscalations(kim, "0:A 10:B")
 }
 
+func TestRetryLeavesTheCustomerWithTheDeputy(t *testing.T) {
+	for name, c := range map[string]struct {
+		deputy store.AgentID
+		want   string
+	}{
+		"the assignee is the deputy": {agentID(0), "0:A 20:boss"},
+		"another agent is":           {agentID(1), "0:A 10:boss"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			toBoss := afterNoReply(5, "agent")
+			toBoss.Agent = "boss"
+			sales := PutTeam{Escalations: []EscalationSettings{toBoss}, Capacity: &CapacitySettings{Open: new(uint32(1))}}
+			h := newSilentFloorHarness(t, store.MaxFeatureLevel, 1, sales)
+			kim := h.sendText("web", "kim", "", nil)
+			lee := h.sendText("web", "lee", "", nil)
+			h.mustApply(AssignConversation{Conversation: lee, Agent: "boss"})
+			h.runClock(10 * 60_000)
+			h.mustApply(PutPresence{Agent: "boss", Status: "away", Deputy: c.deputy})
+			h.mustApply(CloseConversation{Conversation: lee})
+			h.runClock(10 * 60_000)
+			h.mustApply(PutPresence{Agent: "boss", Status: "available"})
+			h.runClock(60_000)
+			h.wantEscalations(kim, c.want)
+		})
+	}
+}
+
 func TestBusyColleagueCausesNoAlertYet(t *testing.T) {
 	sales := PutTeam{Escalations: []EscalationSettings{afterNoReply(5, "next")}, Capacity: &CapacitySettings{Open: new(uint32(1))}}
 	h := newSilentFloorHarness(t, store.MaxFeatureLevel, 3, sales)

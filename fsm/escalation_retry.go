@@ -154,6 +154,9 @@ func (tx *Tx) matchBlocked(c *store.Conversation, only store.AgentHandle) (first
 		if step.Do == store.EscalateToAgent {
 			plan.Agent, plan.notes = tx.agentOrDeputy(c, step.Agent)
 		}
+		if isDeputyFor(tx.State, c.CurrentAssignee(), plan.Agent) { // the retry would take the customer from a deputy to the absent agent
+			continue
+		}
 		plan.computeOutcome(tx.State, c)
 		agent := cmp.Or(plan.Agent, store.AgentHandle(plan.choice.Next.Agent))
 		if plan.outcome != store.EscalationDone || cmp.Or(only, agent) != agent {
@@ -165,6 +168,11 @@ func (tx *Tx) matchBlocked(c *store.Conversation, only store.AgentHandle) (first
 		}
 	}
 	return first, dueMs
+}
+
+// isDeputyFor reports whether the absent agent's chain of deputies leads to deputy. Either may be 0.
+func isDeputyFor(s *store.State, deputy, absent store.AgentHandle) bool {
+	return deputy != 0 && absent != 0 && slices.Contains(agentsRepresentedBy(s, deputy)[1:], absent)
 }
 
 // mayTakeEscalated saves a walk through the team for an agent who cannot have the next turn for c.

@@ -102,7 +102,9 @@ func dueRecipientsOfBlocked(s *store.State, c *store.Conversation) (agents []sto
 		switch {
 		case earliestRetryMs(s, c, step) > s.NowMs:
 		case step.Do == store.EscalateToAgent:
-			agents = append(agents, dueNamedAgent(s, c, routeEscalation, step.Agent))
+			if agent := dueNamedAgent(s, c, routeEscalation, step.Agent); !isDeputyFor(s, c.CurrentAssignee(), agent) {
+				agents = append(agents, agent)
+			}
 		case followsSilence(s, c) && !hasMoveLeft(*team, c.Escalation, step):
 		case !team.Rotation.ExcludesByTag(*c) && !isBlockedFromRotation(s, c):
 			for _, m := range s.MembersOf(team.Handle) {
