@@ -152,6 +152,22 @@ func TestEarlierExportUndoesRandomEdits(t *testing.T) {
 	}
 }
 
+var wrongTriggerPattern = regexp.MustCompile(`rule "(\w+)" runs on \w+, so another rule cannot trigger it`)
+
+// isStoppedByPublishedDraft reports whether err is about triggering a rule that the export has as a draft, and that was published
+// with another trigger since. No export can undo that, because a file's draft does not affect the published version.
+func (n *testNode) isStoppedByPublishedDraft(err error, export string) bool {
+	found := wrongTriggerPattern.FindStringSubmatch(fmt.Sprint(err))
+	if found == nil {
+		return false
+	}
+	fields, _ := parseExport(export)
+	rule := reference{catalog.Rule, found[1]}
+	wasDraft := fields[exportedField{rule, ""}] != nil && fields[exportedField{rule, "/state"}] == nil
+	stored, _ := n.Copy().Rules.ByID(store.RuleID(found[1]))
+	return wasDraft && stored.Live != nil && stored.Live.On.On != store.OnRule
+}
+
 // undoRandomEdits returns the fields that were changed and have returned.
 func undoRandomEdits(t *testing.T, seed uint64) []exportedField {
 	n := startNode(t)
@@ -161,7 +177,11 @@ func undoRandomEdits(t *testing.T, seed uint64) []exportedField {
 	editRandomly(n, seed)
 	edited, _ := parseExport(n.exportAll())
 	flags := []string{"--exact", "--prune", "--restore-access"}
-	if _, err := n.run(file, append([]string{"apply", "-f", "-", "--dry-run"}, flags...)...); !errors.Is(err, cli.ErrChanges) {
+	_, err := n.run(file, append([]string{"apply", "-f", "-", "--dry-run"}, flags...)...)
+	if n.isStoppedByPublishedDraft(err, file) {
+		return nil
+	}
+	if !errors.Is(err, cli.ErrChanges) {
 		t.Errorf("the dry run: got %v, want %v", err, cli.ErrChanges)
 	}
 	out, err := n.run(file, append([]string{"apply", "-f", "-"}, flags...)...)

@@ -446,7 +446,7 @@ func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 			flags := []string{"--exact", "--prune", "--actor", "system:pipeline"}
 			_, err := n.run(file, append([]string{"apply", "-f", "-"}, flags...)...)
 			needsMembers := err != nil && noEligibleMemberPattern.MatchString(err.Error())
-			if err != nil && !needsMembers {
+			if err != nil && !needsMembers && !n.isStoppedByPublishedDraft(err, file) {
 				t.Fatal(err)
 			}
 			for agent := range n.Copy().Agents.AscendByID("") {
@@ -459,7 +459,7 @@ func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 					t.Errorf("inbox %s is open to everyone", inbox.ID)
 				}
 			}
-			if needsMembers {
+			if err != nil {
 				return
 			}
 			if strings.Contains(n.stderr.String(), "kept owner") { // see undoRandomEdits
