@@ -107,6 +107,9 @@ func ReadHistory(src HistorySource, progress ProgressFunc) (*History, error) {
 		if err == nil {
 			err = r.putStandIns(point.Index, progress.Subrange(0.9, 1))
 		}
+		if err == nil {
+			updateAwaitedOwners(r.start)
+		}
 	}
 	return r.History, err
 }

@@ -169,18 +169,23 @@ func (r *historyReader) completeStart(p store.StartingPoint, progress ProgressFu
 			}
 		}
 	}
-	var waiting []store.Conversation
 	for c := range s.Conversations.All() {
-		if r.contacts[c.Contact] = true; c.IsReserved() || c.Assignment.State == store.StateWaiting {
-			waiting = append(waiting, c)
+		r.contacts[c.Contact] = true
+	}
+	return r.putContacts(s, p.Seq, progress.Subrange(0.5, 1))
+}
+
+// updateAwaitedOwners comes last in building a start, because it reads all contacts and accounts, including their stand-ins.
+func updateAwaitedOwners(s *store.State) {
+	var changed []store.Conversation
+	for c := range s.Conversations.All() {
+		if fsm.UpdateAwaitedOwner(s, &c) {
+			changed = append(changed, c)
 		}
 	}
-	err := r.putContacts(s, p.Seq, progress.Subrange(0.5, 1))
-	for _, c := range waiting {
-		fsm.UpdateAwaitedOwner(s, &c)
+	for _, c := range changed {
 		s.Conversations.Put(c)
 	}
-	return err
 }
 
 // putClosedConversation adds a conversation to the state at p, if it had been closed by then.
