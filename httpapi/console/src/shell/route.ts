@@ -7,11 +7,19 @@ const hash = signal(location.hash);
 /** Each function reports whether going to the URL in the address bar would leave unsaved work behind. */
 const leaveGuards = new Set<() => boolean>();
 
-addEventListener("hashchange", () => {
+function followAddressBar(): void {
   const leavesWork = [...leaveGuards].some((guard) => guard());
   if (leavesWork && !confirm(t.entry.confirmLeave)) history.pushState(null, "", hash.value);
   else hash.value = location.hash;
-});
+}
+
+addEventListener("hashchange", followAddressBar);
+
+/** Opens a URL at once. A busy browser can handle further input before the hashchange event, which would then see the old route. */
+export function openRoute(url: string): void {
+  location.hash = url;
+  followAddressBar();
+}
 
 /** Returns what a page's URLs share: the screen if the URL names the resource, whose tabs are one page, and otherwise the path. */
 function pageOf(url: string, id: string): string {

@@ -5,7 +5,7 @@ import { api, currentAgentId } from "../../data/api";
 import { clusterNow } from "../../data/clock";
 import { teamName, teams } from "../../data/directory";
 import { useLive } from "../../data/live";
-import { queryString, routeParams, routeUrl } from "../../shell/route";
+import { openRoute, queryString, routeParams, routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { texts as fairnessTexts, listCauses, summarizeShare, workFigures } from "../reports/fairness";
 import { parseReportRoute, type ReportParams, toReportQuery, toRouteSegments } from "../reports/period";
@@ -25,7 +25,7 @@ export function MyTurns({ rest }: { rest: string[] }) {
   const params = parseReportRoute(rest);
   const goTo = (other: Partial<ReportParams>) => {
     const path = routeUrl("turns", ...toRouteSegments({ ...params, ...other }).slice(0, 2));
-    location.hash = [path, queryString({ list: routeParams.value.list })].filter(Boolean).join("?");
+    openRoute([path, queryString({ list: routeParams.value.list })].filter(Boolean).join("?"));
   };
   const agent = currentAgentId();
   return (

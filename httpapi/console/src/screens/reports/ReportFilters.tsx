@@ -6,7 +6,7 @@ import { useClockOptions } from "../../components/ServiceLevel";
 import { useRouteParam } from "../../components/useRouteParam";
 import { clusterNow } from "../../data/clock";
 import { inboxes, teams } from "../../data/directory";
-import { queryString, routeParams } from "../../shell/route";
+import { openRoute, queryString, routeParams } from "../../shell/route";
 import { t } from "../../texts";
 import { type PresetPeriod, periodBounds, presetPeriods, type ReportParams, toRouteSegments } from "./period";
 import { type ReportTab, reportUrl } from "./ReportTabs";
@@ -15,7 +15,7 @@ import { type ReportTab, reportUrl } from "./ReportTabs";
 export function ReportFilters({ tab, params }: { tab: ReportTab; params: ReportParams }) {
   const goTo = (other: Partial<ReportParams>) => {
     const path = reportUrl(tab, toRouteSegments({ ...params, ...other }));
-    location.hash = [path, queryString(routeParams.value)].filter(Boolean).join("?");
+    openRoute([path, queryString(routeParams.value)].filter(Boolean).join("?"));
   };
   const clocks = useClockOptions(params.hours);
   return (
