@@ -1,4 +1,4 @@
-import{Dt as M,L,Ot as F,Pn as se,Zt as i,kn as a,pn as o,sn as s,tt as c}from"./Frame.js";import{A as l,At as u,G,I,Mt as p,Nt as m,Ot as h,T,V,i as v,jt as y,n as b,r as x,t as w,w as C,xt as ee}from"./formControls.js";import{Dt as te,S,c as g,i as ne,o as E,r as re}from"./errors.js";import{t as ie}from"./CopyableText.js";import{t as D}from"./ListField.js";import{n as ae}from"./CommaListField.js";var O=`<form action="{address}" method="post" accept-charset="utf-8">
+import{Dt as M,L,Ot as F,Pn as se,Zt as i,kn as a,pn as o,sn as s,tt as c}from"./Frame.js";import{A as l,At as u,G,I,Mt as p,Nt as m,Ot as h,T,V,i as v,jt as y,n as b,r as x,t as w,w as C,xt as ee}from"./formControls.js";import{Ot as te,S,c as g,i as ne,o as E,r as re}from"./errors.js";import{t as ie}from"./CopyableText.js";import{t as D}from"./ListField.js";import{n as ae}from"./CommaListField.js";var O=`<form action="{address}" method="post" accept-charset="utf-8">
   <p><label>{name} <input name="name" autocomplete="name"></label></p>
   <p><label>{email} <input name="email" type="email" required></label></p>
   <p><label>{company} <input name="company" autocomplete="organization"></label></p>

@@ -245,3 +245,12 @@ test("blocking a number without a country shows the server's warning until it is
   await button("Unblock").click();
   await warning.waitFor({ state: "detached" });
 });
+
+test("a second filter keeps the first one on a busy browser", async () => {
+  const busy = await openPage(browser, `${node.url}/#/contacts`, { as: "sam" });
+  await busy.addInitScript(() => addEventListener("hashchange", (event) => event.stopImmediatePropagation()));
+  await busy.reload();
+  await toggleFilterOption(busy, "Owner", "No owner");
+  await toggleFilterOption(busy, "Follower", "Sam Lead");
+  assert.match(busy.url(), /owner=none&follower=sam$/);
+});

@@ -21,6 +21,12 @@ export function openRoute(url: string): void {
   followAddressBar();
 }
 
+/** Like openRoute, but adds no history entry. */
+export function replaceRoute(url: string): void {
+  location.replace(url);
+  followAddressBar();
+}
+
 /** Returns what a page's URLs share: the screen if the URL names the resource, whose tabs are one page, and otherwise the path. */
 function pageOf(url: string, id: string): string {
   const parts = url.split(/[/?&=]/);

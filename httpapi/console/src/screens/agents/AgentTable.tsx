@@ -13,7 +13,7 @@ import { anyTeam } from "../../data/overview";
 import { usePolled } from "../../data/poll";
 import { canSupervise } from "../../data/roles";
 import { matchesSearch } from "../../data/search";
-import { type RouteParams, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
+import { openRoute, type RouteParams, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { formatClockTime } from "../../texts/times";
 import { languageName, PresenceLabel, SignInLabel } from "./agentLabels";
@@ -43,7 +43,7 @@ function filterAndSortAgents(all: Agent[], { team, status, sort = "name" }: Rout
   return sign < 0 ? found.reverse() : found;
 }
 
-const updateParams = (change: RouteParams) => location.assign(routeUrlWithParams("people", { ...routeParams.value, ...change }));
+const updateParams = (change: RouteParams) => openRoute(routeUrlWithParams("people", { ...routeParams.value, ...change }));
 
 /** A rejected sign-in has no event. */
 const signOnsPollMs = 60_000;

@@ -15,7 +15,7 @@ import { useLive } from "../../data/live";
 import { usePages } from "../../data/pages";
 import { canAdminister, canSupervise } from "../../data/roles";
 import { writeRequest } from "../../data/writeRequest";
-import { routeParams, routeUrlWithParams } from "../../shell/route";
+import { replaceRoute, routeParams, routeUrlWithParams } from "../../shell/route";
 import { t } from "../../texts";
 
 /** The saved accounts, and the settings that determine which contacts form one. */
@@ -52,7 +52,7 @@ export function Accounts() {
         <SearchField
           name={texts.search}
           value={q}
-          onChange={(text) => location.replace(routeUrlWithParams("contacts", { ...routeParams.value, q: text }))}
+          onChange={(text) => replaceRoute(routeUrlWithParams("contacts", { ...routeParams.value, q: text }))}
         />
         {canSupervise() && hasPermission("contacts.write") && (
           <Menu class="button end" name={texts.create} button={texts.create}>

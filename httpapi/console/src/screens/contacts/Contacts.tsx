@@ -13,7 +13,7 @@ import { listThrottleMs } from "../../data/counts";
 import { agentName, agents } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { usePages } from "../../data/pages";
-import { type RouteParams, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
+import { openRoute, type RouteParams, replaceRoute, routeParams, routeUrl, routeUrlWithParams } from "../../shell/route";
 import { t } from "../../texts";
 import { AccountPage } from "./AccountPage";
 import { Accounts } from "./Accounts";
@@ -72,7 +72,7 @@ function ContactList() {
   const withChange = (change: RouteParams) => routeUrlWithParams("contacts", { ...routeParams.value, ...change });
   const facet = (name: keyof typeof filter) => ({
     value: filter[name],
-    onChange: (value: string | undefined) => location.assign(withChange({ [name]: value })),
+    onChange: (value: string | undefined) => openRoute(withChange({ [name]: value })),
     single: true,
   });
   const people = (): Option[] =>
@@ -80,7 +80,7 @@ function ContactList() {
   return (
     <>
       <fieldset class="list-filters" aria-label={t.lists.filters}>
-        <SearchField name={texts.search} value={q ?? ""} onChange={(text) => location.replace(withChange({ q: text }))} />
+        <SearchField name={texts.search} value={q ?? ""} onChange={(text) => replaceRoute(withChange({ q: text }))} />
         <FilterMenu name={t.details.owner} options={() => [["none", t.details.noOwner], ...people()]} {...facet("owner")} />
         <FilterMenu name={t.lists.filter.follower} options={people} {...facet("follower")} />
         <FilterMenu name={t.lists.filter.tag} options={() => []} allowsFreeText {...facet("tag")} />

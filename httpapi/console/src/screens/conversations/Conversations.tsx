@@ -17,7 +17,7 @@ import { useLive } from "../../data/live";
 import { usePages } from "../../data/pages";
 import { onlyContacts } from "../../data/topics";
 import { Loading } from "../../shell/Frame";
-import { routeParams } from "../../shell/route";
+import { openRoute, replaceRoute, routeParams } from "../../shell/route";
 import { t } from "../../texts";
 import { AgentPicker } from "./AgentPicker";
 import { BulkBar } from "./BulkBar";
@@ -43,10 +43,8 @@ export function Conversations({ rest: [openId = ""] }: { rest: string[] }) {
   if (onlyView && !views.value && !views.error) return <Loading title={t.lists.title} />;
   if (onlyView && !view) return <NotFound key={id} backLink={["conversations", t.lists.title]} text={t.inbox.noView} />;
   const filter = onlyView && view ? fromViewFilter(view) : parseFilter(args);
-  const set = (change: ConversationFilter) => {
-    location.hash = conversationsUrl({ ...filter, ...change, view: view?.id, q });
-  };
-  const search = (text: string) => location.replace(conversationsUrl({ ...routeParams.value, select: undefined, q: text }));
+  const set = (change: ConversationFilter) => openRoute(conversationsUrl({ ...filter, ...change, view: view?.id, q }));
+  const search = (text: string) => replaceRoute(conversationsUrl({ ...routeParams.value, select: undefined, q: text }));
   const needsAgent = filter.assignee === "me" && !currentAgentId() && !currentUser.value?.controlled;
   return (
     <div class={openId ? "list-screen conversation-screen with-pane" : "list-screen conversation-screen"} tabIndex={-1} data-shortcut-area>
