@@ -164,6 +164,26 @@ func TestRedistributionKeepsAccountsTogether(t *testing.T) {
 	}
 }
 
+func TestQueuedContactOfDeletedOwnerGoesToTheSuccessor(t *testing.T) {
+	for _, tc := range []struct {
+		successor store.AgentID
+		want      int
+		kind      store.DecisionKind
+	}{
+		{agentID(2), 2, store.DecidedOwner},
+		{"", 1, store.DecidedAccountOwner},
+	} {
+		h := newAccountHarness(t, store.SameCompany{})
+		h.mustApply(PutTeam{ID: "t", Name: "T"}, PutPresence{Agent: agentID(0), Status: "away"},
+			PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(1)},
+			PutContact{ID: "kim", Addresses: []string{"kim@acme.example"}, Owner: agentID(0)},
+			OpenConversation{ID: "c", Inbox: "i", Contact: "kim"})
+		h.mustApply(DeleteAgent{ID: agentID(0), ToAgent: tc.successor})
+		h.finishJobs()
+		h.wantDecision("c", tc.want, tc.kind)
+	}
+}
+
 func TestInvalidAccounts(t *testing.T) {
 	for _, domain := range []string{"", "acme", "@acme.com", "Acme.com", "a..com", "10.0.0.1", "xn--mnchen-3ya.de", "a b.com"} {
 		wantFieldError(t, PutAccount{ID: "a", Domains: []string{domain}}, "/domains/0")

@@ -47,7 +47,8 @@ func dueOwnerOf(s *store.State, c *store.Conversation) store.AgentHandle {
 	direct := returnRouteOf(s, c)
 	direct.team = c.Assignment.Team
 	isRuleFirst := c.ReplacesOwner || c.Constraints != nil && c.Constraints.Team == c.HomeTeam && !c.Constraints.OwnerFirst
-	if direct.agent == 0 || direct.agent == c.TakenFrom || isRuleFirst {
+	awaitsSuccessor := direct.route == routeAccountOwner && reservationsAwaitSuccessors(s, s.ContactOf(*c).Owner)
+	if direct.agent == 0 || direct.agent == c.TakenFrom || isRuleFirst || awaitsSuccessor {
 		return 0
 	}
 	failed, agent := direct.failedChecks(s), direct.agent

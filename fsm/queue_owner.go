@@ -16,7 +16,8 @@ import (
 // owner find it; queuedOwnerDecision decides.
 
 // queuedOwnerDecision returns the decision that gives the queued conversation c to the owner of its contact or account, or
-// to that owner's deputy. The decision has no assignee if the rotation is to assign c.
+// to that owner's deputy. The decision has no assignee if the rotation is to assign c. A contact that is about to get the
+// successor of its deleted owner does not go to its account's owner.
 func queuedOwnerDecision(s *store.State, c *store.Conversation, trigger store.EventType) store.Decision {
 	team := s.Teams.Find(c.Assignment.Team)
 	if !s.Has(feature.QueuesServeOwners) || isQueuedDespiteOwner(c) || team.Rotation.ExcludesByTag(*c) {
@@ -35,6 +36,7 @@ func queuedOwnerDecision(s *store.State, c *store.Conversation, trigger store.Ev
 	switch {
 	case direct.agent == 0 || direct.agent == c.TakenFrom || s.ExcludesAgent(c, direct.agent):
 	case direct.route == routeOwner && failedOwnerChecks(s, c, direct.agent) != 0:
+	case direct.route == routeAccountOwner && servesLongestWaiting(s) && reservationsAwaitSuccessors(s, s.ContactOf(*c).Owner):
 	case !isAvailableIn(s, team.Handle, direct.agent):
 		inbox := servingInbox(s, *c)
 		inbox.Team = team.Handle

@@ -27,6 +27,7 @@ func TestOracleWithLeads(t *testing.T) {
 		4200154,  // a held-back conversation also fails its fewer_than condition
 
 		868573349, // a transfer follows a reply, so the customer is not silent
+		349843252, // a deleted owner's contact has a queued lead, and its account has another owner
 	}
 	seen := featureCounts{}
 	percent := runOracleWithExtraCommands(t, func(l *randomWorkload) []fsm.Command {
