@@ -30,6 +30,7 @@ var pinnedGames = []uint64{
 	370, 766, // peer withdraws an offer
 	639, 871, // passed conversation counts each time
 	868573422, // a colleague gets the turns that the agent takes from another
+	349844253, // likewise, and the agent is a quarter of a turn above an even share
 }
 
 // gameSeeds returns the range given by -game and -games, plus pinnedGames if it starts at 0.
@@ -296,7 +297,9 @@ func (g *greedyScenario) agentWithUnevenShare(turns map[store.AgentID]int) store
 		ofColleagues += turns[id]
 	}
 	hasWeights := slices.ContainsFunc(g.team.Members, func(m fsm.TeamMember) bool { return store.ValueOr(m.Weight, 1) != 1 })
-	if hasWeights || turns[greedy]*len(colleagues) > ofColleagues {
+	evenShare := float64(turns[greedy]+ofColleagues) / float64(len(colleagues)+1)
+	hasGained := float64(turns[greedy]) >= evenShare+1 // an incomplete round leaves some members a part of a turn ahead
+	if hasWeights || hasGained {
 		return greedy
 	}
 	return slices.MinFunc(colleagues, func(a, b store.AgentID) int { return cmp.Compare(turns[a], turns[b]) })
