@@ -10,13 +10,14 @@ import (
 
 // escalationTimes are the times from which escalation steps are measured.
 type escalationTimes struct {
-	teamMs     int64             // when the team got the conversation, a person decided, or an agent replied
-	assignedMs int64             // when it was assigned
-	offeredMs  int64             // first offer since then
-	messageMs  int64             // oldest unanswered message; 0 if none
-	replied    bool              // at least once
-	seen       bool              // by the assignee
-	done       map[string]string // the outcomes of this episode, by team and step
+	teamMs         int64             // when the team got the conversation, a person decided, or an agent replied
+	assignedMs     int64             // when it was assigned
+	offeredMs      int64             // first offer since then
+	messageMs      int64             // oldest unanswered message or transfer; 0 if none
+	owedByTransfer bool              // only a transfer has made the customer wait
+	replied        bool              // at least once
+	seen           bool              // by the assignee
+	done           map[string]string // the outcomes of this episode, by team and step
 
 	// These also end with the episode.
 	ranMs    map[string]int64           // the latest run, by team and step
@@ -37,6 +38,14 @@ func stepKey(team store.TeamHandle, step fsm.EscalationSettings) string {
 	return fmt.Sprint(team, step.When, step.AfterSeconds, step.Do)
 }
 
+// followTransfer makes an answered customer wait for the new team, unless the assignee stays. rec changes the team.
+func (t *offerConversationModel) followTransfer(rec store.Record) {
+	keepsAssignee := rec.Decision != nil && t.holder != 0 && rec.Decision.Assignee == t.holder
+	if rec.Event == store.ConversationTransferred && t.messageMs == 0 && !keepsAssignee && !t.closed {
+		t.messageMs, t.owedByTransfer = rec.TimeMs, true
+	}
+}
+
 // updateEscalationTimes updates the escalation times after a record. holder is the principal who has the
 // conversation at that point.
 func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder string) {
@@ -45,12 +54,16 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 		if t.messageMs == 0 && rec.MessageID != "" {
 			t.messageMs = rec.TimeMs
 		}
+		t.owedByTransfer = t.owedByTransfer && rec.MessageID == ""
 		if rec.Event == store.ConversationReopened { // earlier time does not count
 			t.teamMs = rec.TimeMs
 		}
 	case store.MessageSent:
 		t.endEpisode()
-		t.messageMs, t.replied, t.seen, t.teamMs = 0, true, true, rec.TimeMs
+		t.replied, t.seen, t.teamMs = true, true, rec.TimeMs
+		if !t.owedByTransfer || t.holder != 0 { // without an assignee, the writer is not known to be in the new team
+			t.messageMs, t.owedByTransfer = 0, false
+		}
 		if t.offeredMs != 0 {
 			t.offeredMs = rec.TimeMs
 		}
@@ -59,6 +72,9 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 	case store.ConversationIsClosed:
 		t.endEpisode()
 		t.offeredMs, t.assignedMs, t.seen = 0, 0, false
+		if t.owedByTransfer {
+			t.messageMs, t.owedByTransfer = 0, false
+		}
 		return
 	case store.OfferMade:
 		if t.offeredMs == 0 {

@@ -122,6 +122,7 @@ func (k *offerChecker) checkRecord(rec store.Record) {
 		k.conversations[rec.Conversation] = conversation
 	}
 	if rec.Team != conversation.team {
+		conversation.followTransfer(rec)
 		conversation.team, conversation.teamMs, conversation.openedMs = rec.Team, rec.TimeMs, 0
 		clear(conversation.offeredTo)
 	}
