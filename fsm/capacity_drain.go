@@ -261,7 +261,7 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 			continue
 		}
 		search := queueLineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
-			needsSlot := (at.Inbox == 0 || at.Inbox == row.Inbox) && !row.IsPassedOverBy(at.Agent)
+			needsSlot := (at.Inbox == 0 || at.Inbox == row.Inbox) && !isPassedOverFor(tx.State, row, at.Agent, c)
 			return needsSlot && isBlockedOnlyByDrain(tx.State, m, row)
 		}}
 		if tx.Has(feature.StrictQueueOrder) {
@@ -306,7 +306,7 @@ func countQueuedAhead(s *store.State, m store.Member, head, c *store.Conversatio
 		}
 		row := s.Conversations.Find(next.Handle)
 		switch {
-		case !isServedBefore(s, row, c):
+		case !isServedBefore(s, row, c), isPassedOverFor(s, row, m.Agent, c):
 			return n
 		case passesLeads && row.ClosesOnAssignment():
 			passed++

@@ -353,3 +353,24 @@ func TestChosenOwnerGetsTheWaitingLead(t *testing.T) {
 		}
 	}
 }
+
+// Sam is alone in his team, so he gets a requeued customer back behind those who were already waiting.
+func TestSlotIsKeptForAConversationThatWasPutBack(t *testing.T) {
+	h := newHarness(t)
+	available := PutPresence{Agent: "sam", Status: "available"}
+	h.mustApply(PutAgent{ID: "sam", Name: "Sam", Limits: &LimitSettings{Open: new(uint32(3))}}, available, ownedContact("own", "sam"))
+	rotation := &store.RotationSettings{DrainBurst: new(uint32(1))}
+	h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "sam"}}, Rotation: rotation}, formInbox("i", "t"))
+	putBack := h.sendText("i", "back", "", nil)
+	h.mustApply(PutPresence{Agent: "sam", Status: "unavailable"})
+	first := h.sendText("i", "first", "", nil)
+	h.mustApply(RequeueConversation{Conversation: putBack})
+	second := h.sendText("i", "second", "", nil)
+	own := h.sendText("i", "own", "", nil)
+	h.mustApply(available)
+	h.runClock(5 * 60_000)
+	for _, id := range []store.ConversationID{first, putBack, second} {
+		h.wantAssignee(id, "sam", store.StatusOpen)
+	}
+	h.wantAssignee(own, "", store.StatusOpen)
+}

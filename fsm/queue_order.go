@@ -123,6 +123,11 @@ func placeFor(s *store.State, c *store.Conversation, agent store.AgentHandle) st
 	return c.QueueKeyAt(c.Priority, max(putBack.Seq, c.Assignment.QueueSeq))
 }
 
+// isPassedOverFor reports whether the queued conversation putBack was taken from the agent, who therefore serves c first.
+func isPassedOverFor(s *store.State, putBack *store.Conversation, agent store.AgentHandle, c *store.Conversation) bool {
+	return putBack.IsPassedOverBy(agent) && !placeFor(s, putBack, agent).Precedes(queueKeyOf(c))
+}
+
 // assignmentAfterTransfer returns the assignment with which a conversation joins the queue of
 // another team.
 func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandle) store.Assignment {

@@ -105,6 +105,8 @@ func TestOracleAcrossUpgrade(t *testing.T) {
 	regressions := []uint64{
 		7020,  // an undo restores a place in the queue, and leads to an offer
 		20062, // before level 11, a snoozed conversation does not avoid the agent whom it was taken from
+
+		349843243, // the drain limit delays conversations that were put back, and they need slots too
 	}
 	for _, seed := range append(regressions, oracleSeeds()[:*seeds/4]...) {
 		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)
