@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -62,10 +61,11 @@ func parseEscalation(words []string) (cli.Doc, bool) {
 	case slices.Contains([]string{"team", "agent", "priority"}, do) != (of != "") || named && of == "":
 		return nil, false
 	case do == "priority":
-		if _, err := strconv.ParseUint(of, 10, 8); err != nil {
+		priority, err := parseUint(of, 8)
+		if err != nil {
 			return nil, false
 		}
-		doc[do] = json.Number(of)
+		doc[do] = priority
 	case named:
 		doc[do] = of
 	}

@@ -3,7 +3,6 @@ package catalog
 import (
 	"encoding/json"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -48,10 +47,11 @@ func (f Field) parseWeightedMember(word string) (cli.Doc, error) {
 	if !hasWeight {
 		return entry, nil
 	}
-	if _, err := strconv.ParseUint(weight, 10, 32); err != nil || f.Kind != Members {
+	number, err := parseUint(weight, 32)
+	if err != nil || f.Kind != Members {
 		return nil, cli.UsageErrorf("--%s is %q: %s", f.Flag, word, f.memberUsage())
 	}
-	entry["weight"] = json.Number(weight)
+	entry["weight"] = number
 	return entry, nil
 }
 
@@ -67,10 +67,11 @@ func parseCountsByAgent(flag string, pairs []string) (any, error) {
 	doc := cli.Doc{}
 	for _, pair := range pairs {
 		id, n, ok := strings.Cut(pair, "=")
-		if _, err := strconv.ParseUint(n, 10, 32); !ok || err != nil || id == "" {
+		count, err := parseUint(n, 32)
+		if !ok || err != nil || id == "" {
 			return nil, cli.UsageErrorf("--%s is %q: use ID=NUMBER, such as ana=3", flag, pair)
 		}
-		doc[id] = json.Number(n)
+		doc[id] = count
 	}
 	return doc, nil
 }

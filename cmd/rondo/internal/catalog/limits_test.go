@@ -11,6 +11,7 @@ import (
 func TestCountsAndWeights(t *testing.T) {
 	agents, _ := Team.Field("/capacity/agents")
 	members, _ := Team.Field("/members")
+	open, _ := Team.Field("/capacity/open")
 	for _, c := range []struct {
 		f    Field
 		text string
@@ -18,6 +19,9 @@ func TestCountsAndWeights(t *testing.T) {
 	}{
 		{agents, "ana=3, bob=5", cli.Doc{"ana": jsonNumber("3"), "bob": jsonNumber("5")}},
 		{agents, "", cli.Doc{}},
+		{agents, "ana=03", cli.Doc{"ana": jsonNumber("3")}},
+		{members, "ana=03", []any{cli.Doc{"agent": "ana", "weight": jsonNumber("3")}}},
+		{open, "010", jsonNumber("10")},
 		{members, "ana=3,group:night=2,bob", []any{cli.Doc{"agent": "ana", "weight": jsonNumber("3")}, cli.Doc{"group": "night", "weight": jsonNumber("2")}, cli.Doc{"agent": "bob"}}},
 	} {
 		v, err := c.f.Parse(c.text)

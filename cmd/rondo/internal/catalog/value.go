@@ -87,10 +87,17 @@ func (f Field) parseNumber(text string) (any, error) {
 		}
 		return count, nil
 	}
-	if _, err := strconv.ParseUint(text, 10, 32); err != nil {
+	number, err := parseUint(text, 32)
+	if err != nil {
 		return nil, cli.UsageErrorf("--%s is %q: use a non-negative integer", f.Flag, text)
 	}
-	return json.Number(text), nil
+	return number, nil
+}
+
+// parseUint returns a number without its leading zeros, which JSON forbids.
+func parseUint(text string, bits int) (json.Number, error) {
+	n, err := strconv.ParseUint(text, 10, bits)
+	return json.Number(strconv.FormatUint(n, 10)), err
 }
 
 // ParseMember parses "ana", "agent:ana" or "group:night" as a member.
