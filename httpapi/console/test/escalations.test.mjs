@@ -64,6 +64,7 @@ for (const [locale, heading, add, question] of [
     await overview.click();
     await eventually(() => page.questions.length, 1);
     assert.match(page.questions[0], question);
+    await eventually(() => page.evaluate(() => navigation.canGoForward), true); // the link's entry is taken back
     await eventually(() => page.evaluate(() => location.hash), `#/teams/${id}`);
 
     page.staysOnPage = false;
@@ -75,6 +76,28 @@ for (const [locale, heading, add, question] of [
     await page.locator(".form").waitFor({ state: "detached" });
     assert.equal(page.questions.length, 2);
   });
+
+test("a page that the user declined to open is not in the history", async () => {
+  const id = await createDesk(node, "Declined", ["Dee"]);
+  const page = await open("teams");
+  await page.goto(`${node.url}/#/teams/${id}`);
+  await page.getByRole("heading", { name: "Reply target" }).click();
+  await page.getByRole("button", { name: "Add escalation" }).click();
+  const address = () => page.evaluate(() => location.hash);
+  const previous = () => page.evaluate(() => new URL(navigation.entries()[navigation.currentEntry.index - 1].url).hash);
+  const followLink = () => page.locator("nav a[href='#/now']").first().click();
+  const goBack = () => page.evaluate(() => history.back());
+  page.staysOnPage = true;
+  for (const [earlierQuestions, leave] of [followLink, followLink, goBack, followLink].entries()) {
+    await leave();
+    await eventually(() => page.questions.length, earlierQuestions + 1);
+    await eventually(address, `#/teams/${id}`);
+    await eventually(previous, "#/teams");
+  }
+  page.staysOnPage = false;
+  await goBack();
+  await page.getByRole("heading", { name: "Teams", exact: true }).waitFor();
+});
 
 test("leaving the preview of an import asks first", async () => {
   const page = await open("import/agents");

@@ -9,10 +9,30 @@ const leaveGuards = new Set<() => boolean>();
 
 function followAddressBar(): void {
   const leavesWork = [...leaveGuards].some((guard) => guard());
-  if (leavesWork && !confirm(t.entry.confirmLeave)) history.pushState(null, "", hash.value);
-  else hash.value = location.hash;
+  if (leavesWork && !confirm(t.entry.confirmLeave)) {
+    restoreAddressBar();
+    return;
+  }
+  hash.value = location.hash;
+  markEntryVisited();
 }
 
+/** Gives the current history entry a state. Only an entry that a link has just added has none. */
+function markEntryVisited(): void {
+  if (!history.state) history.replaceState({}, "");
+}
+
+/** Undoes a navigation that the user has declined. A link's entry is taken back, or Back would later open it. */
+function restoreAddressBar(): void {
+  if (history.state) {
+    history.pushState({}, "", hash.value);
+  } else {
+    history.replaceState({}, "", hash.value);
+    history.back();
+  }
+}
+
+markEntryVisited();
 addEventListener("hashchange", followAddressBar);
 
 /** Opens a URL at once. A busy browser can handle further input before the hashchange event, which would then see the old route. */
