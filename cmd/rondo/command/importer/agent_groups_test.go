@@ -95,7 +95,7 @@ teams: {sales: {name: Sales, members: [{agent: ann}]}, empty: {name: Empty}}`
 				n.rejectGroups()
 			}
 			out, err := n.run(file, args...)
-			results = []string{out, fmt.Sprint(err), teamWarning.ReplaceAllString(n.notes.String(), ""), n.mustRun("", "export")}
+			results = []string{out, fmt.Sprint(err), teamWarning.ReplaceAllString(n.notesWithoutProgress(), ""), n.mustRun("", "export")}
 			for agent := range n.Copy().Agents.All() { // in the order of creation
 				results = append(results, string(agent.ID))
 			}

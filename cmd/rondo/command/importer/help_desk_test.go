@@ -25,10 +25,10 @@ func TestConnectorImportCreatesAgents(t *testing.T) {
 	if _, err := n.dryRun("", args...); err != nil {
 		t.Fatal(err)
 	}
-	predicted := rewordAsRealRun(n.notes.String())
+	predicted := rewordAsRealRun(n.notesWithoutProgress())
 	n.notes.Reset()
 	n.mustRun("", args...)
-	if notes := n.notes.String(); predicted != notes || strings.Count(notes, "no agent for") != 2 {
+	if notes := n.notesWithoutProgress(); predicted != notes || strings.Count(notes, "no agent for") != 2 {
 		t.Errorf("dry run:\n%sreal run:\n%s", predicted, notes)
 	}
 	var got []string

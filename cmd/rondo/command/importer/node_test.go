@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -137,4 +138,11 @@ func (n *testNode) dryRun(stdin string, args ...string) (string, error) {
 		n.t.Fatalf("the dry run of %v changed the state", args)
 	}
 	return out, err
+}
+
+var progressLine = regexp.MustCompile(`(?m)^import: .* so far.*\n`)
+
+// notesWithoutProgress leaves out the lines that only a slow run prints.
+func (n *testNode) notesWithoutProgress() string {
+	return progressLine.ReplaceAllString(n.notes.String(), "")
 }
