@@ -36,7 +36,7 @@ type realWeek struct {
 	setting  string    // for the connector
 	label    [2]string // the attribute that actions.Label sets, and its value
 	snapshot string
-	days     int
+	listings int
 }
 
 func runRealWeek(t *testing.T, name string, start func(*testing.T) *realTicketSystem, prepare func(*realWeek)) {
@@ -106,11 +106,29 @@ func (w *realWeek) Restore() {
 	w.rondo("resume")
 }
 
-// EndDay changes a setting, which lists the users and the open tickets now and not in five minutes.
+// EndDay has the users and the open tickets listed now, and not in five minutes. On a busy machine, the ticket system can
+// time out and so end that listing. Only then is it repeated.
 func (w *realWeek) EndDay(check func() error) {
-	w.days++
-	w.rondo("connector", "set", "desk", "--setting", fmt.Sprint("poll_seconds=", 5+w.days%2))
-	w.await("both systems agree", check)
+	for attempt, isDone := 1, false; !isDone; attempt++ {
+		timeouts := w.countTimeouts()
+		w.listings++
+		w.rondo("connector", "set", "desk", "--setting", fmt.Sprint("poll_seconds=", 5+w.listings%2))
+		w.await("both systems agree", func() error {
+			err := check()
+			isDone = err == nil
+			if attempt < 3 && w.countTimeouts() > timeouts {
+				return nil
+			}
+			return err
+		})
+	}
+}
+
+func (w *realWeek) countTimeouts() (count int) {
+	for _, node := range w.nodes {
+		count += strings.Count(node.allLogs(), "the HTTP request timed out")
+	}
+	return count
 }
 
 type weekConversation struct {
