@@ -48,7 +48,8 @@ func dueOwnerOf(s *store.State, c *store.Conversation) store.AgentHandle {
 	direct.team = c.Assignment.Team
 	isRuleFirst := c.ReplacesOwner || c.Constraints != nil && c.Constraints.Team == c.HomeTeam && !c.Constraints.OwnerFirst
 	awaitsSuccessor := direct.route == routeAccountOwner && reservationsAwaitSuccessors(s, s.ContactOf(*c).Owner)
-	if direct.agent == 0 || direct.agent == c.TakenFrom || isRuleFirst || awaitsSuccessor {
+	hasOwnerToTry := direct.agent != 0 && direct.agent != c.TakenFrom
+	if !hasOwnerToTry || isRuleFirst || awaitsSuccessor {
 		return 0
 	}
 	failed, agent := direct.failedChecks(s), direct.agent
