@@ -24,13 +24,12 @@ func ExplainFlagError(err error) error {
 
 // isIntegerOverflow reports whether an integer flag got an integer that its type cannot hold. pflag says that it is no integer.
 func isIntegerOverflow(invalid *pflag.InvalidValueError) bool {
-	number, isInteger := new(big.Int).SetString(invalid.GetValue(), 0)
-	if !isInteger {
+	if _, isInteger := new(big.Int).SetString(invalid.GetValue(), 0); !isInteger {
 		return false
 	}
 	flagType := invalid.GetFlag().Value.Type()
 	if strings.HasPrefix(flagType, "uint") {
-		return number.Sign() > 0
+		return !strings.ContainsAny(invalid.GetValue(), "+-") // an unsigned flag rejects a sign, whatever the size
 	}
 	return strings.HasPrefix(flagType, "int")
 }

@@ -10,6 +10,7 @@ func TestExplainFlagError(t *testing.T) {
 	for arg, want := range map[string]string{
 		"--nodes=x":    `--nodes is "x": must be an integer`,
 		"--level=-1":   `--level is "-1": must be a non-negative integer`,
+		"--level=+1":   `--level is "+1": must be a non-negative integer`,
 		"--level=300":  `--level is "300": use a number closer to zero`,
 		"--shift=-300": `--shift is "-300": use a number closer to zero`,
 		"--demo=300":   `--demo is "300": must be true or false`,
