@@ -77,26 +77,54 @@ for (const [locale, heading, add, question] of [
     assert.equal(page.questions.length, 2);
   });
 
-test("a page that the user declined to open is not in the history", async () => {
+test("declining to leave a page keeps the browser's history", async () => {
   const id = await createDesk(node, "Declined", ["Dee"]);
-  const page = await open("teams");
-  await page.goto(`${node.url}/#/teams/${id}`);
+  const page = await open("now");
+  for (const screen of ["teams", `teams/${id}`, "people"]) await page.goto(`${node.url}/#/${screen}`);
+  await page.goBack();
   await page.getByRole("heading", { name: "Reply target" }).click();
   await page.getByRole("button", { name: "Add escalation" }).click();
-  const address = () => page.evaluate(() => location.hash);
-  const previous = () => page.evaluate(() => new URL(navigation.entries()[navigation.currentEntry.index - 1].url).hash);
+  const position = () =>
+    page.evaluate(() => {
+      const hashes = navigation.entries().map((entry) => new URL(entry.url).hash);
+      return `${location.hash} in ${hashes.slice(-4).join(" ")}`;
+    });
+  const go = (steps) => () => page.evaluate((delta) => history.go(delta), steps);
+  const replaceEntry = () => page.evaluate(() => location.replace("#/rules"));
   const followLink = () => page.locator("nav a[href='#/now']").first().click();
-  const goBack = () => page.evaluate(() => history.back());
   page.staysOnPage = true;
-  for (const [earlierQuestions, leave] of [followLink, followLink, goBack, followLink].entries()) {
+  const attempts = [
+    [go(1), "#/people"],
+    [go(-1), "#/people"],
+    [go(-2), "#/people"],
+    [replaceEntry, "#/people"],
+    [followLink, "#/now"], // as always, a link takes the place of the later entries
+    [followLink, "#/now"],
+    [go(1), "#/now"],
+  ];
+  for (const [earlierQuestions, [leave, next]] of attempts.entries()) {
     await leave();
     await eventually(() => page.questions.length, earlierQuestions + 1);
-    await eventually(address, `#/teams/${id}`);
-    await eventually(previous, "#/teams");
+    await eventually(position, `#/teams/${id} in #/now #/teams #/teams/${id} ${next}`);
   }
   page.staysOnPage = false;
-  await goBack();
+  await page.goBack();
   await page.getByRole("heading", { name: "Teams", exact: true }).waitFor();
+  assert.equal(page.questions.length, attempts.length + 1);
+});
+
+test("a browser without the Navigation API stays on the page, too", async () => {
+  const id = await createDesk(node, "Older", ["Ollie"]);
+  const page = await open(`teams/${id}`);
+  await page.addInitScript(() => Object.defineProperty(window, "navigation", { value: undefined }));
+  await page.reload();
+  await page.getByRole("heading", { name: "Reply target" }).click();
+  await page.getByRole("button", { name: "Add escalation" }).click();
+  page.staysOnPage = true;
+  await page.locator("nav a[href='#/now']").first().click();
+  await eventually(() => page.questions.length, 1);
+  await eventually(() => page.evaluate(() => location.hash), `#/teams/${id}`);
+  await page.getByRole("button", { name: "Discard", exact: true }).waitFor();
 });
 
 test("leaving the preview of an import asks first", async () => {

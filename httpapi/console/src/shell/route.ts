@@ -7,32 +7,31 @@ const hash = signal(location.hash);
 /** Each function reports whether going to the URL in the address bar would leave unsaved work behind. */
 const leaveGuards = new Set<() => boolean>();
 
+/** Identifies the current history entry. It is empty in a browser without the Navigation API. */
+const currentEntryKey = () => window.navigation?.currentEntry?.key ?? "";
+
+let shownEntryKey = currentEntryKey();
+let isRestoring = false;
+
 function followAddressBar(): void {
+  if (isRestoring) return;
   const leavesWork = [...leaveGuards].some((guard) => guard());
   if (leavesWork && !confirm(t.entry.confirmLeave)) {
-    restoreAddressBar();
+    void restoreAddressBar();
     return;
   }
   hash.value = location.hash;
-  markEntryVisited();
+  shownEntryKey = currentEntryKey();
 }
 
-/** Gives the current history entry a state. Only an entry that a link has just added has none. */
-function markEntryVisited(): void {
-  if (!history.state) history.replaceState({}, "");
+/** Undoes a navigation that the user has declined. It returns to the shown page's entry, so that Back and Forward keep their pages. */
+async function restoreAddressBar(): Promise<void> {
+  isRestoring = true;
+  await Promise.allSettled([window.navigation?.traverseTo(shownEntryKey).committed]);
+  history.replaceState(history.state, "", hash.value); // the navigation may have replaced or removed that entry
+  isRestoring = false;
 }
 
-/** Undoes a navigation that the user has declined. A link's entry is taken back, or Back would later open it. */
-function restoreAddressBar(): void {
-  if (history.state) {
-    history.pushState({}, "", hash.value);
-  } else {
-    history.replaceState({}, "", hash.value);
-    history.back();
-  }
-}
-
-markEntryVisited();
 addEventListener("hashchange", followAddressBar);
 
 /** Opens a URL at once. A busy browser can handle further input before the hashchange event, which would then see the old route. */
