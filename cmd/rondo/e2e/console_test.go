@@ -10,7 +10,7 @@ import (
 
 const (
 	consoleSources = "../../../httpapi/console"
-	consoleTimeout = 40 * time.Minute // a generous timeout for the full suite
+	consoleTimeout = 90 * time.Minute // it only ends a hang: beside other suites on two CPUs, the full suite can take over 40 minutes
 )
 
 // TestConsole runs the console's browser tests against real nodes. CI runs only the main paths.
