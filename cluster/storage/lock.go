@@ -76,4 +76,8 @@ func readLockHolder(f *os.File) string {
 	return pid
 }
 
-func (l *dirLock) release() error { return l.file.Close() }
+// release unlocks the file explicitly. Closing it is not enough while a child process, between fork and exec, shares the descriptor.
+func (l *dirLock) release() error {
+	err := syscall.Flock(int(l.file.Fd()), syscall.LOCK_UN)
+	return errors.Join(err, l.file.Close())
+}
