@@ -138,14 +138,22 @@ func (p *scriptRunner) runScript(ctx context.Context, steps requestScript, round
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.line, err)
 		}
-		for _, k := range s.captures {
-			v, _ := lookupJSONPath(got.body, k.path)
-			if v == nil {
-				return fmt.Errorf("%s: %d, and no %s in %v", s.line, got.status, k.path, got.body)
-			}
-			words["$"+k.name] = fmt.Sprint(v)
+		if err := s.capture(got, words); err != nil {
+			return err
 		}
 		onResponse(i, got)
+	}
+	return nil
+}
+
+// capture adds the values of a response that later steps use to words.
+func (s *scriptStep) capture(got stepResponse, words map[string]string) error {
+	for _, k := range s.captures {
+		v, _ := lookupJSONPath(got.body, k.path)
+		if v == nil {
+			return fmt.Errorf("%s: %d, and no %s in %v", s.line, got.status, k.path, got.body)
+		}
+		words["$"+k.name] = fmt.Sprint(v)
 	}
 	return nil
 }

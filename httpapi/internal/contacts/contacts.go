@@ -25,7 +25,7 @@ var ContactResource = rest.Resource[store.ContactID, store.ContactHandle, store.
 }
 
 func noteOmittedBlock(c *rest.Request, put *fsm.PutContact) {
-	put.KeepsBlock = !put.Blocked && c.OmitsField("blocked")
+	put.KeepsBlock = !put.Blocked && c.KeepsField("blocked")
 }
 
 // copyStoredBlock keeps a block while the cluster is still being upgraded, and Apply cannot.

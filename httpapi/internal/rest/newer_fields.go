@@ -40,7 +40,25 @@ type fieldKeeper struct {
 	put          handler
 }
 
+// handlePut also recognises the retry of a request that the previous release has applied. That release added nothing to the
+// request, so it stored the idempotency key with another command. The key exists, so the second proposal applies nothing.
 func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
+	stated := c.Body
+	response, err := k.putKeepingFields(a, c)
+	if !isKeyReused(err) {
+		return response, err
+	}
+	c.Body, c.Amendment = stated, nil
+	c.skipsStoredValues, c.skipsDefaults = true, true
+	return k.put(a, c)
+}
+
+func isKeyReused(err error) bool {
+	p, isRejected := errors.AsType[*Problem](err)
+	return isRejected && p.Body.Code == string(store.KeyReused)
+}
+
+func (k fieldKeeper) putKeepingFields(a *API, c *Request) (Response, error) {
 	stated, err := strictjson.DecodeObject(c.Body)
 	omitted := k.listOmittedFields(stated)
 	if err != nil || len(omitted) == 0 {
@@ -136,7 +154,8 @@ func (k fieldKeeper) putWithStoredValues(a *API, c *Request, stated map[string]a
 		return k.put(a, c)
 	}
 	response, err := send(merged != nil)
-	if p, rejected := errors.AsType[*Problem](err); rejected && p.Body.Code == string(store.KeyReused) {
+	if isKeyReused(err) {
+		c.skipsStoredValues = true
 		return send(merged == nil) // the first request with this key may have found other values
 	}
 	return response, err

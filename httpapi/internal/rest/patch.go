@@ -53,10 +53,10 @@ func (n Patchable) patch(a *API, c *Request) (Response, error) {
 // StatedValue returns the value of a field in the body that the caller has sent with a PUT or a PATCH, or nil.
 func (c *Request) StatedValue(path ...string) any { return valueAt(c.statedFields(), path) }
 
-// OmitsField reports whether the client has left a top-level field out, which differs from sending null.
-func (c *Request) OmitsField(name string) bool {
+// KeepsField reports whether a top-level field keeps its value because the client has left it out, which differs from sending null.
+func (c *Request) KeepsField(name string) bool {
 	_, isStated := c.statedFields()[name]
-	return !isStated
+	return !isStated && !c.skipsStoredValues
 }
 
 func (c *Request) statedFields() map[string]any {

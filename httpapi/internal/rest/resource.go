@@ -207,7 +207,7 @@ func (n *Resource[ID, H, R, V, P]) write(a *API, c *Request, command P) (Respons
 
 // FillDefaults completes a command with SetDefaults.
 func (n *Resource[ID, H, R, V, P]) FillDefaults(a *API, c *Request, command *P) error {
-	if n.SetDefaults == nil {
+	if n.SetDefaults == nil || c.skipsDefaults {
 		return nil
 	}
 	if err := a.AwaitFirstLeaderContact(c); err != nil { // a default can depend on the feature level

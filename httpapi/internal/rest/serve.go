@@ -58,6 +58,9 @@ type Preconditions struct {
 	BatchLine            int            // the line number within a batch
 	AuditDetail          string         // what the audit log says of the change, besides the route
 	Proposed             bool           // the request may have reached the log; until then its outcome is rejected
+
+	// These make the node add less to a command, to find the form in which an idempotency key was stored.
+	skipsStoredValues, skipsDefaults bool
 }
 
 func (c Preconditions) isConditional() bool {

@@ -52,7 +52,7 @@ func prepareInbox(a *rest.API, put *fsm.PutInbox) error {
 }
 
 func noteOmittedAccess(c *rest.Request, put *fsm.PutInbox) {
-	put.KeepsAccess = len(put.Access) == 0 && c.OmitsField("access")
+	put.KeepsAccess = len(put.Access) == 0 && c.KeepsField("access")
 }
 
 // copyStoredAccess keeps the list while the cluster is still being upgraded, and Apply cannot.

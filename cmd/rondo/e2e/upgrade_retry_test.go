@@ -1,0 +1,161 @@
+package e2e
+
+import (
+	"encoding/json/v2"
+	"fmt"
+	"maps"
+	"net/http"
+	"path"
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/released"
+	"github.com/rondohq/rondo/scripts/tier"
+)
+
+// TestRetriesAcrossUpgrade checks that a retry is recognised after a node is upgraded, and after the upgrade is
+// finished, although the node then has other defaults. After a rollback, it is recognised if the request states the values.
+func TestRetriesAcrossUpgrade(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	release := released.Newest()
+	u := &upgradeHarness{from: release, oldBinary: releasedBinary(t, release), servers: newTestServers(t, 1), webhookAddress: startWebhookSink(t)}
+	u.steps = slices.DeleteFunc(readRequestScript(t, releasedFile(release, ".txt")), pausesOutgoingRequests)
+	u.steps = append(u.steps, otherPutsWithDefaults...)
+	runner := newScriptRunner(t, clientsOf(u.servers), 0, u.webhookAddress)
+	restartWith := func(binary string) {
+		u.stopNode(t, 0)
+		u.servers[0].useBinary(binary)
+		u.startNode(t, 0)
+	}
+
+	u.servers[0].useBinary(u.oldBinary)
+	u.startNode(t, 0)
+	byRelease := sendKeyedScript(t, runner, u.steps, ".lap0")
+
+	restartWith("")
+	wantRecognised(t, runner, byRelease, "before the upgrade is finished")
+	withDefaults := sendKeyedScript(t, runner, u.steps, ".lap1")
+	wantRecognised(t, runner, withDefaults, "on the same version")
+	withValues := sendKeyedScript(t, runner, withReleaseDefaults(t, u.steps), ".lap2")
+
+	restartWith(u.oldBinary)
+	wantRecognised(t, runner, withValues, "after a rollback")
+
+	restartWith("")
+	u.closeDowngradeWindow(t)
+	wantRecognised(t, runner, slices.Concat(byRelease, withDefaults, withValues), "after the upgrade is finished")
+
+	u.servers[0].requestWithRetry(t, http.MethodPut, "/v1/inboxes/again.lap0", `{"name":"Another"}`, "Idempotency-Key: again.lap0", "Rondo-Actor: system:program").
+		want(t, http.StatusUnprocessableEntity, `{"code":"idempotency_key_reused"}`)
+	u.servers[0].get(t, "/v1/inboxes/again.lap0").want(t, http.StatusOK, `{"name":"Renamed","assignment":{"forms":"rules"}}`)
+	u.stopNode(t, 0)
+}
+
+// otherPutsWithDefaults are the cases that the release's script lacks: a precondition, an existing resource, a later
+// change of a field that a PUT keeps, and a secret header.
+var otherPutsWithDefaults = requestScript{
+	{actor: "system:program", method: http.MethodPut, path: "/v1/inboxes/again~", body: `{"name":"Again"}`, match: "0"},
+	{actor: "system:program", method: http.MethodPut, path: "/v1/inboxes/again~", body: `{"name":"Renamed"}`, key: "again~"},
+	{actor: "system:program", method: http.MethodPut, path: "/v1/contacts/again~", body: `{"name":"Again"}`},
+	{actor: "system:program", method: http.MethodPatch, path: "/v1/contacts/again~", body: `{"blocked":true}`},
+	{
+		actor: "system:program", method: http.MethodPut, path: "/v1/webhooks/again~",
+		body: `{"name":"Again","url":"<hook>","off":true,"header_name":"X-Token","header_value":"a long secret value"}`,
+	},
+}
+
+// withReleaseDefaults makes each PUT state the values whose default has changed, as Versions asks for a rolling upgrade.
+func withReleaseDefaults(t *testing.T, steps requestScript) requestScript {
+	t.Helper()
+	steps = slices.Clone(steps)
+	for i, step := range steps {
+		collection := path.Dir(step.path)
+		var body map[string]any
+		if step.method != http.MethodPut || step.path == "/v1/rules/order" || json.Unmarshal([]byte(step.body), &body) != nil {
+			continue
+		}
+		switch collection {
+		case "/v1/inboxes":
+			setIfOmitted(body, "assignment", map[string]any{})
+			setIfOmitted(body["assignment"], "forms", "rules")
+			setIfOmitted(body["assignment"], "reply_goes_to", "inbox")
+		case "/v1/rules":
+			setIfOmitted(body, "office_hours", "ignore")
+		case "/v1/teams":
+			escalations, _ := body["escalations"].([]any)
+			for _, escalation := range escalations {
+				setIfOmitted(escalation, "hours", "always")
+			}
+		case "/v1/webhooks":
+			setIfOmitted(body, "content_type", "application/cloudevents+json")
+		default:
+			continue
+		}
+		text, err := json.Marshal(body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		steps[i].body = string(text)
+	}
+	return steps
+}
+
+func setIfOmitted(object any, name string, value any) {
+	if fields := object.(map[string]any); fields[name] == nil {
+		fields[name] = value
+	}
+}
+
+// A sentWrite is a step with all that a retry needs.
+type sentWrite struct {
+	step   scriptStep
+	suffix string
+	words  map[string]string
+}
+
+// keylessPaths take no idempotency key, because the id in the body identifies the request.
+var keylessPaths = regexp.MustCompile(`/(messages|forms|deliveries)\b`)
+
+// sendKeyedScript runs a script with an idempotency key for each write, and returns the writes that succeeded.
+func sendKeyedScript(t *testing.T, runner *scriptRunner, steps requestScript, suffix string) (writes []sentWrite) {
+	t.Helper()
+	words := map[string]string{}
+	for i, step := range steps {
+		isWrite := step.method != http.MethodGet
+		if isWrite && step.key == "" && !keylessPaths.MatchString(step.path) {
+			step.key = fmt.Sprintf("step%d~", i)
+		}
+		got, err := runner.sendStep(t.Context(), step, suffix, words)
+		if err != nil {
+			t.Fatalf("%s: %v", step.line, err)
+		}
+		succeeded := got.status < http.StatusMultipleChoices
+		if !succeeded && step.status < http.StatusMultipleChoices {
+			t.Fatalf("%s %s: %d: %v", step.method, step.path, got.status, got.body)
+		}
+		if isWrite && succeeded {
+			writes = append(writes, sentWrite{step, suffix, maps.Clone(words)})
+		}
+		if err := step.capture(got, words); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return writes
+}
+
+// wantRecognised retries each write. It must not count as another request under the same key.
+func wantRecognised(t *testing.T, runner *scriptRunner, writes []sentWrite, when string) {
+	t.Helper()
+	for _, write := range writes {
+		got, err := runner.sendStep(t.Context(), write.step, write.suffix, write.words)
+		if err != nil {
+			t.Fatalf("%s: %v", write.step.line, err)
+		}
+		if code, _ := lookupJSONPath(got.body, "code"); code == string(store.KeyReused) {
+			t.Errorf("%s, the retry of %s %s in %s fails with %s", when, write.step.method, write.step.path, write.suffix, code)
+		}
+	}
+}
