@@ -43,8 +43,8 @@ func printLines(out io.Writer, lines []string) {
 	}
 }
 
-// printSummary prints unfinished packages, the skipped tests, the note and the final line. It reports
-// whether the run succeeded.
+// printSummary prints unfinished packages, the causes of failures, the skipped tests, the note and the final
+// line. It reports whether the run succeeded.
 func (r *report) printSummary(out io.Writer, strict bool, note string) bool {
 	for _, p := range r.packages {
 		p.result = resultFailed
@@ -55,6 +55,7 @@ func (r *report) printSummary(out io.Writer, strict bool, note string) bool {
 		fmt.Fprintln(out, "FAIL go test reported no package (see above)")
 		r.counts[resultFailed]++
 	}
+	printCauses(out, r.causes)
 	printSkips(out, r.skipped, strict)
 	ok := r.counts[resultFailed] == 0
 	if strict && r.counts[resultSkipped] > 0 {
@@ -67,6 +68,14 @@ func (r *report) printSummary(out io.Writer, strict bool, note string) bool {
 	}
 	fmt.Fprintf(out, "\n%s\n", countsLine(r.counts))
 	return ok
+}
+
+// printCauses repeats the first error of each failed test, because logs can push it far from the end of the output.
+func printCauses(out io.Writer, causes []string) {
+	if len(causes) == 0 {
+		return
+	}
+	fmt.Fprintf(out, "\nfailed:\n  %s\n", strings.Join(causes, "\n  "))
 }
 
 // printSkips prints one line for each reason. In strict mode a skip is a failure, so

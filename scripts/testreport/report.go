@@ -17,6 +17,7 @@ type testEvent struct {
 	ImportPath  string // of build-output and build-fail
 	Test        string
 	Output      string
+	OutputType  string  // "error" for the first line of a t.Error or t.Fatal
 	Elapsed     float64 // seconds
 	FailedBuild string
 	Suite       string // added by scripts/suites, because two suites can test a package at the same time
@@ -40,6 +41,7 @@ type testResult struct {
 	result outcome
 	output []string // dropped if the test passes
 	notes  []string // output lines that begin with SKIPPED:
+	cause  string   // the first line of its first error
 }
 
 // A skippedTest is a test, or a part of one, that did not run.
@@ -60,6 +62,7 @@ type report struct {
 	builds   map[string][]string // compiler output by import path
 	counts   [resultSkipped + 1]int
 	skipped  []skippedTest
+	causes   []string // of the failed tests
 	timings  []testTiming
 	ran      bool // a package was seen
 
@@ -114,6 +117,10 @@ func (r *report) handleEvent(e testEvent, out io.Writer) {
 	switch e.Action {
 	case "output":
 		t.output = append(t.output, e.Output)
+		if e.OutputType == "error" && t.cause == "" {
+			t.cause = strings.TrimSpace(e.Output)
+			r.causes = append(r.causes, fmt.Sprintf("%s %s: %s", p.name, t.name, t.cause))
+		}
 		if note := strings.TrimSpace(e.Output); strings.HasPrefix(note, "SKIPPED:") {
 			t.notes = append(t.notes, note)
 		}
