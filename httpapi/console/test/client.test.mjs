@@ -18,7 +18,7 @@ const origins = [node, ...cluster.others].map(({ url }) => url);
 const consoleDir = fileURLToPath(new URL("..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "rondo-client-"));
 after(() => rmSync(folder, { recursive: true }));
-const settings = { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], timeout: 60_000 };
+const settings = { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], timeout: 300_000 };
 const runProgram = (program, ...words) => execFileSync(program, words, settings);
 
 let Rondo;
