@@ -51,7 +51,8 @@ func LockHolder(dir string) (file string, pid int) {
 	if err != nil {
 		return file, 0
 	}
-	defer f.Close()
+	probe := dirLock{file: f}
+	defer func() { _ = probe.release() }()
 	if syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB) == nil {
 		return "", 0
 	}
