@@ -34,7 +34,8 @@ func TestReportOfRealRuns(t *testing.T) {
 			closing: "1 passed, 2 failed, 0 skipped", want: []string{"FAIL example/a ", "the cause", "--- FAIL: TestA/sub"}, not: []string{"quiet"},
 		},
 		{
-			name: "cause before logs", source: `func TestA(t *testing.T) { t.Log("before"); t.Error("the cause"); t.Error("an effect"); t.Log("after") }`,
+			name:    "cause before logs",
+			source:  `func TestA(t *testing.T) { t.Log("before"); t.Error("the cause"); t.Error("an effect"); t.Log("after") }`,
 			closing: "0 passed, 1 failed, 0 skipped", want: []string{"\nfailed:\n  example/a TestA: ", "the cause\n\n0 passed"},
 		},
 		{

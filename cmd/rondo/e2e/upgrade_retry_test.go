@@ -21,7 +21,7 @@ func TestRetriesAcrossUpgrade(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	release := released.Newest()
-	u := &upgradeHarness{from: release, oldBinary: releasedBinary(t, release), servers: newTestServers(t, 1), webhookAddress: startWebhookSink(t)}
+	u := &upgradeHarness{oldBinary: releasedBinary(t, release), servers: newTestServers(t, 1), webhookAddress: startWebhookSink(t)}
 	u.steps = slices.DeleteFunc(readRequestScript(t, releasedFile(release, ".txt")), pausesOutgoingRequests)
 	u.steps = append(u.steps, otherPutsWithDefaults...)
 	runner := newScriptRunner(t, clientsOf(u.servers), 0, u.webhookAddress)
@@ -48,9 +48,10 @@ func TestRetriesAcrossUpgrade(t *testing.T) {
 	u.closeDowngradeWindow(t)
 	wantRecognised(t, runner, slices.Concat(byRelease, withDefaults, withValues), "after the upgrade is finished")
 
-	u.servers[0].requestWithRetry(t, http.MethodPut, "/v1/inboxes/again.lap0", `{"name":"Another"}`, "Idempotency-Key: again.lap0", "Rondo-Actor: system:program").
-		want(t, http.StatusUnprocessableEntity, `{"code":"idempotency_key_reused"}`)
-	u.servers[0].get(t, "/v1/inboxes/again.lap0").want(t, http.StatusOK, `{"name":"Renamed","assignment":{"forms":"rules"}}`)
+	const inbox, key, actor = "/v1/inboxes/again.lap0", "Idempotency-Key: again.lap0", "Rondo-Actor: system:program"
+	reused := u.servers[0].requestWithRetry(t, http.MethodPut, inbox, `{"name":"Another"}`, key, actor)
+	reused.want(t, http.StatusUnprocessableEntity, `{"code":"idempotency_key_reused"}`)
+	u.servers[0].get(t, inbox).want(t, http.StatusOK, `{"name":"Renamed","assignment":{"forms":"rules"}}`)
 	u.stopNode(t, 0)
 }
 
