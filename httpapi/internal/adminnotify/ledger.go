@@ -41,16 +41,19 @@ func (l *ledger) encode() []byte {
 
 // swapLedger reports whether l differs from the previous ledger.
 func (n *Notifier) swapLedger(l *ledger) (isChanged bool) {
-	isChanged = !bytes.Equal(n.ledger.Swap(l).encode(), l.encode())
+	return n.noteLedgerChange(n.ledger.Swap(l), l)
+}
+
+func (n *Notifier) noteLedgerChange(before, after *ledger) (isChanged bool) {
+	isChanged = !bytes.Equal(before.encode(), after.encode())
 	if isChanged {
 		n.ledgerChangedAt.Store(new(time.Now()))
 	}
 	return isChanged
 }
 
-func (n *Notifier) setLedger(l *ledger) {
-	n.swapLedger(l)
-	data := l.encode()
+func (n *Notifier) saveLedger() {
+	data := n.ledger.Load().encode()
 	if n.Save == nil || bytes.Equal(data, decodeLedger(n.Saved).encode()) {
 		return
 	}
@@ -65,9 +68,20 @@ func (n *Notifier) copyLeadersLedger(ctx context.Context, v *store.State) {
 	if v.Leader == "" || v.Leader == n.api.Self() || !HasNotifier(v) {
 		return
 	}
-	if data, err := n.api.FetchAdminLedger(ctx, v.Leader); err == nil { // an older release has none
-		n.setLedger(decodeLedger(data))
+	n.copyLedger(func() ([]byte, error) { return n.api.FetchAdminLedger(ctx, v.Leader) })
+}
+
+// copyLedger keeps a ledger that the leader sends during the fetch, because the response can be older.
+func (n *Notifier) copyLedger(fetch func() ([]byte, error)) {
+	before := n.ledger.Load()
+	data, err := fetch()
+	if err != nil {
+		return
 	}
+	if copied := decodeLedger(data); n.ledger.CompareAndSwap(before, copied) {
+		n.noteLedgerChange(before, copied)
+	}
+	n.saveLedger()
 }
 
 // publishLedger sets the leader's ledger. It sends a change to the followers at once, because one may be about to take over.
@@ -75,7 +89,7 @@ func (n *Notifier) publishLedger(ctx context.Context, l *ledger) {
 	if n.swapLedger(l) {
 		n.api.SendAdminLedger(ctx, l.encode())
 	}
-	n.setLedger(l)
+	n.saveLedger()
 }
 
 // exchangeLedger responds to another node. Run saves a new ledger later.
