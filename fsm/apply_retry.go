@@ -21,6 +21,24 @@ func findFinalOutcome(s *store.State, it *Item, hash store.KeyHash) (store.Idemp
 	return row, !isJudgedAgain
 }
 
+// LookUpOutcome returns the stored outcome of an item, without applying it. The caller has seen that the item's key is
+// taken, so the item is rejected as a reuse of that key unless the same request is stored under it.
+func LookUpOutcome(s *store.State, it Item) (store.Outcome, error) {
+	command, err := DecodeItem(it)
+	if err != nil {
+		return store.Outcome{}, err
+	}
+	row, found := findFinalOutcome(s, &it, store.HashOf(it.Key))
+	if !found || row.Request != requestHash(it, command) {
+		return store.Outcome{Rejection: rejectReusedKey()}, nil
+	}
+	return row.Outcome(), nil
+}
+
+func rejectReusedKey() *store.Rejection {
+	return store.Reject(store.KeyReused, "this idempotency key was already used for a different request; use a new key for each new request")
+}
+
 // isCorrectable reports whether r, which may be nil, is about a missing permission or resource.
 func isCorrectable(r *store.Rejection) bool {
 	if r == nil {

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"fmt"
 	"net/http"
 	"testing"
 
@@ -46,6 +47,36 @@ func TestRetriedCreationOfAnInboxIsReplayed(t *testing.T) {
 		response := run.send("PUT", "inboxes/web", `{"name":"Web","assignment":{"team":"t"}}`, "Idempotency-Key", "create")
 		if response.status != http.StatusCreated {
 			t.Fatalf("got %d, want %d: %s", response.status, http.StatusCreated, response.body)
+		}
+	}
+}
+
+func TestKeyThatExpiresDuringAPutResetsNothing(t *testing.T) {
+	for _, tc := range []struct{ path, stored, kept string }{
+		{"contacts/kim", `{"name":"First","blocked":true}`, `"blocked":true`},
+		{"inboxes/web", `{"name":"First","assignment":{"team":"t"}}`, `"mode":"rotation"`},
+	} {
+		run := startEffectRun(t)
+		run.send("PUT", tc.path, tc.stored, "Idempotency-Key", "reused")
+		run.cluster.afterEntry = func(entry fsm.Entry) {
+			if len(entry.Items) > 0 { // not the fence of a read
+				run.cluster.nowMs += store.KeyLifetimeMs
+			}
+		}
+		wantTexts(t, run.send("PUT", tc.path, `{"name":"Second"}`, "Idempotency-Key", "reused").body, "idempotency_key_reused")
+		wantTexts(t, run.runSteps("GET "+tc.path), `"name":"First"`, tc.kept)
+	}
+}
+
+// An earlier release stored the same command for both bodies.
+func TestOmittedDefaultIsAnotherRequestInANewCluster(t *testing.T) {
+	const team = `{"name":"U","escalations":[{"when":"no_reply","after_seconds":60,"do":"next"%s}]}`
+	for foundedAt, want := range map[uint32]int{16: http.StatusCreated, 17: http.StatusUnprocessableEntity} {
+		run := startEffectRun(t)
+		run.cluster.state.FoundedAt = foundedAt
+		run.send("PUT", "teams/u", fmt.Sprintf(team, `,"hours":"always"`), "Idempotency-Key", "reused")
+		if got := run.send("PUT", "teams/u", fmt.Sprintf(team, ""), "Idempotency-Key", "reused"); got.status != want {
+			t.Errorf("founded at level %d: got %d, want %d: %s", foundedAt, got.status, want, got.body)
 		}
 	}
 }

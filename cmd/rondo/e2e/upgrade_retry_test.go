@@ -8,9 +8,9 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 	"github.com/rondohq/rondo/scripts/tier"
 )
@@ -115,6 +115,7 @@ type sentWrite struct {
 	step   scriptStep
 	suffix string
 	words  map[string]string
+	status int
 }
 
 // keylessPaths take no idempotency key, because the id in the body identifies the request.
@@ -138,7 +139,7 @@ func sendKeyedScript(t *testing.T, runner *scriptRunner, steps requestScript, su
 			t.Fatalf("%s %s: %d: %v", step.method, step.path, got.status, got.body)
 		}
 		if isWrite && succeeded {
-			writes = append(writes, sentWrite{step, suffix, maps.Clone(words)})
+			writes = append(writes, sentWrite{step, suffix, maps.Clone(words), got.status})
 		}
 		if err := step.capture(got, words); err != nil {
 			t.Fatal(err)
@@ -147,7 +148,15 @@ func sendKeyedScript(t *testing.T, runner *scriptRunner, steps requestScript, su
 	return writes
 }
 
-// wantRecognised retries each write. It must not count as another request under the same key.
+// unreplayedPaths only read, or can be repeated without effect. A batch reports a replay in each of its lines.
+var unreplayedPaths = regexp.MustCompile(`/(preview|test|lint|try|heartbeats?|secrets-key|checkpoints|batch)$`)
+
+func storesOutcome(step scriptStep) bool {
+	isDryRun := strings.Contains(step.body, `"dry_run":true`)
+	return step.key != "" && !isDryRun && !unreplayedPaths.MatchString(step.path)
+}
+
+// wantRecognised retries each write. It must have its first status, and be replayed if its outcome is stored.
 func wantRecognised(t *testing.T, runner *scriptRunner, writes []sentWrite, when string) {
 	t.Helper()
 	for _, write := range writes {
@@ -155,8 +164,10 @@ func wantRecognised(t *testing.T, runner *scriptRunner, writes []sentWrite, when
 		if err != nil {
 			t.Fatalf("%s: %v", write.step.line, err)
 		}
-		if code, _ := lookupJSONPath(got.body, "code"); code == string(store.KeyReused) {
-			t.Errorf("%s, the retry of %s %s in %s fails with %s", when, write.step.method, write.step.path, write.suffix, code)
+		isAppliedAgain := storesOutcome(write.step) && !got.replayed
+		if got.status != write.status || isAppliedAgain {
+			t.Errorf("%s, the retry of %s %s in %s: got %d (replayed: %t), want a replay of %d: %v",
+				when, write.step.method, write.step.path, write.suffix, got.status, got.replayed, write.status, got.body)
 		}
 	}
 }

@@ -41,16 +41,22 @@ type fieldKeeper struct {
 }
 
 // handlePut also recognises the retry of a request that the previous release has applied. That release added nothing to the
-// request, so it stored the idempotency key with another command. The key exists, so the second proposal applies nothing.
+// request, so it stored the idempotency key with another command.
 func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 	stated := c.Body
 	response, err := k.putKeepingFields(a, c)
-	if !isKeyReused(err) {
+	if !isKeyReused(err) || !hasRunEarlierRelease(a) {
 		return response, err
 	}
 	c.Body, c.Amendment = stated, nil
-	c.skipsStoredValues, c.skipsDefaults = true, true
+	c.looksUpKey, c.skipsDefaults = true, true
 	return k.put(a, c)
+}
+
+func hasRunEarlierRelease(a *API) bool {
+	v, release := a.Cluster.Borrow(0)
+	defer release()
+	return !feature.GuardedCreations.ActiveAt(v.FoundedAt)
 }
 
 func isKeyReused(err error) bool {
@@ -112,7 +118,8 @@ func (k fieldKeeper) tryCreate(
 	}
 	response, err = k.put(a, c)
 	p, isRejected := errors.AsType[*Problem](err)
-	needsStoredValues := isGuarded && isRejected && (p.Body.Code == string(store.Outdated) || p.Body.Code == string(store.KeyReused))
+	isOutdated := isRejected && p.Body.Code == string(store.Outdated)
+	needsStoredValues := isGuarded && (isOutdated || isKeyReused(err))
 	return response, !needsStoredValues, err
 }
 
@@ -155,7 +162,7 @@ func (k fieldKeeper) putWithStoredValues(a *API, c *Request, stated map[string]a
 	}
 	response, err := send(merged != nil)
 	if isKeyReused(err) {
-		c.skipsStoredValues = true
+		c.looksUpKey = true
 		return send(merged == nil) // the first request with this key may have found other values
 	}
 	return response, err

@@ -60,9 +60,13 @@ func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 	var index uint64
 	c.Proposed = true
 	for _, item.If = range preconditions {
-		if c.Sequencer != nil {
+		switch {
+		case c.looksUpKey:
+			index = c.renderedFrom.Index
+			out, err = fsm.LookUpOutcome(c.renderedFrom, item)
+		case c.Sequencer != nil:
 			out, index, err = c.Sequencer.Propose(c.Ctx, item)
-		} else {
+		default:
 			out, index, err = a.Cluster.Propose(c.Ctx, item)
 		}
 		if err != nil {
