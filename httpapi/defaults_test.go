@@ -68,6 +68,16 @@ func TestKeyThatExpiresDuringAPutResetsNothing(t *testing.T) {
 	}
 }
 
+func TestUnblockingIsNoRetryOfAPutThatKeptTheBlock(t *testing.T) {
+	run := startEffectRun(t)
+	run.runSteps(`PUT contacts/kim {"name":"Kim","blocked":true}`)
+	for range 2 {
+		wantTexts(t, run.send("PUT", "contacts/kim", `{"name":"Kim"}`, "Idempotency-Key", "reused").body, `"blocked":true`)
+	}
+	unblocked := run.send("PUT", "contacts/kim", `{"name":"Kim","blocked":false}`, "Idempotency-Key", "reused")
+	wantTexts(t, unblocked.body, "idempotency_key_reused")
+}
+
 // An earlier release stored the same command for both bodies.
 func TestOmittedDefaultIsAnotherRequestInANewCluster(t *testing.T) {
 	const team = `{"name":"U","escalations":[{"when":"no_reply","after_seconds":60,"do":"next"%s}]}`
