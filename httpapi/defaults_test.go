@@ -78,6 +78,34 @@ func TestUnblockingIsNoRetryOfAPutThatKeptTheBlock(t *testing.T) {
 	wantTexts(t, unblocked.body, "idempotency_key_reused")
 }
 
+func TestOpeningAnInboxIsNoRetryOfAPutThatKeptItsAccess(t *testing.T) {
+	const inbox = `{"name":"Web","assignment":{"mode":"manual","forms":"assign","outside_hours":"assign","reply_goes_to":"inbox"}%s}`
+	for _, foundedAt := range []uint32{16, 17} {
+		run := startEffectRun(t)
+		run.cluster.state.FoundedAt = foundedAt
+		run.runSteps("PUT inboxes/web " + fmt.Sprintf(inbox, `,"access":[{"agent":"a"}]`))
+		put := func(access string) string {
+			return run.send("PUT", "inboxes/web", fmt.Sprintf(inbox, access), "Idempotency-Key", "reused").body
+		}
+		wantTexts(t, put(""), `"agent":"a"`)
+		wantTexts(t, put(`,"access":[]`), "idempotency_key_reused")
+		run.runSteps(`PATCH inboxes/web {"assignment":{"close_inactive_days":3}}`)
+		wantTexts(t, put(""), `"agent":"a"`, `"close_inactive_days":3`)
+	}
+}
+
+func TestPutDuringTheUpgradeIsReplayedAfterIt(t *testing.T) {
+	run := startEffectRun(t)
+	run.cluster.state.FoundedAt = 16
+	for _, level := range []uint32{16, 17} {
+		run.cluster.state.FeatureLevel = level
+		response := run.send("PUT", "inboxes/web", `{"name":"Web","assignment":{"team":"t"}}`, "Idempotency-Key", "create")
+		if response.status != http.StatusCreated {
+			t.Fatalf("level %d: got %d, want %d: %s", level, response.status, http.StatusCreated, response.body)
+		}
+	}
+}
+
 // An earlier release stored the same command for both bodies.
 func TestOmittedDefaultIsAnotherRequestInANewCluster(t *testing.T) {
 	const team = `{"name":"U","escalations":[{"when":"no_reply","after_seconds":60,"do":"next"%s}]}`

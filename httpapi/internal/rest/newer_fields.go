@@ -40,8 +40,8 @@ type fieldKeeper struct {
 	put          handler
 }
 
-// handlePut also recognises the retry of a request that the previous release has applied. That release added nothing to the
-// request, so it stored the idempotency key with another command.
+// handlePut also recognises the retry of a request that was applied at the previous feature level. Its idempotency key is stored
+// with another command: no node could mark a field as kept, and the previous release added no defaults either.
 func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 	stated := c.Body
 	response, err := k.putKeepingFields(a, c)
@@ -49,7 +49,12 @@ func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 		return response, err
 	}
 	c.Body, c.Amendment = stated, nil
-	c.looksUpKey, c.skipsDefaults = true, true
+	c.looksUpKey, c.keepsNothing = true, true
+	response, err = k.put(a, c)
+	if !isKeyReused(err) {
+		return response, err
+	}
+	c.skipsDefaults = true
 	return k.put(a, c)
 }
 

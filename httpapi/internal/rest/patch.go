@@ -56,7 +56,7 @@ func (c *Request) StatedValue(path ...string) any { return valueAt(c.statedField
 // KeepsField reports whether a top-level field keeps its value because the client has left it out, which differs from sending null.
 func (c *Request) KeepsField(name string) bool {
 	_, isStated := c.statedFields()[name]
-	return !isStated && !c.looksUpKey
+	return !isStated && !c.keepsNothing
 }
 
 func (c *Request) statedFields() map[string]any {

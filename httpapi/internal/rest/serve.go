@@ -59,10 +59,11 @@ type Preconditions struct {
 	AuditDetail          string         // what the audit log says of the change, besides the route
 	Proposed             bool           // the request may have reached the log; until then its outcome is rejected
 
-	// looksUpKey is set after a PUT was rejected for its idempotency key, to find the form in which that key was stored. The
-	// command then keeps no stored value, and with skipsDefaults gets no default. Invariant: it never reaches the log, where it
-	// would reset those fields if the key had expired meanwhile.
-	looksUpKey, skipsDefaults bool
+	// looksUpKey is set after a PUT was rejected for its idempotency key, to find the form in which that key was stored.
+	// Invariant: the command then never reaches the log, where it would reset fields if the key had expired meanwhile.
+	looksUpKey bool
+	// These give the command that is looked up the forms that it had before and during the upgrade.
+	keepsNothing, skipsDefaults bool
 }
 
 func (c Preconditions) isConditional() bool {
