@@ -78,8 +78,12 @@ func TestUnblockingIsNoRetryOfAPutThatKeptTheBlock(t *testing.T) {
 	wantTexts(t, unblocked.body, "idempotency_key_reused")
 }
 
+// inboxWithTaggedFields omits no field that has the tag put:"keep".
+const inboxWithTaggedFields = `{"name":"Web",
+	"assignment":{"mode":"manual","forms":"assign","outside_hours":"assign","reply_goes_to":"inbox"}%s}`
+
 func TestOpeningAnInboxIsNoRetryOfAPutThatKeptItsAccess(t *testing.T) {
-	const inbox = `{"name":"Web","assignment":{"mode":"manual","forms":"assign","outside_hours":"assign","reply_goes_to":"inbox"}%s}`
+	const inbox = inboxWithTaggedFields
 	for _, foundedAt := range []uint32{16, 17} {
 		run := startEffectRun(t)
 		run.cluster.state.FoundedAt = foundedAt
@@ -102,6 +106,27 @@ func TestPutDuringTheUpgradeIsReplayedAfterIt(t *testing.T) {
 		response := run.send("PUT", "inboxes/web", `{"name":"Web","assignment":{"team":"t"}}`, "Idempotency-Key", "create")
 		if response.status != http.StatusCreated {
 			t.Fatalf("level %d: got %d, want %d: %s", level, response.status, http.StatusCreated, response.body)
+		}
+	}
+}
+
+func TestPutThatKeepsARestrictionDuringTheUpgradeIsReplayed(t *testing.T) {
+	for _, tc := range []struct{ path, body, restricted, open string }{
+		{"contacts/kim", `{"name":"Kim"%s}`, `"blocked":true`, `"blocked":false`},
+		{"inboxes/web", inboxWithTaggedFields, `"access":[{"agent":"a"}]`, `"access":[]`},
+	} {
+		run := startEffectRun(t)
+		run.cluster.state.FoundedAt, run.cluster.state.FeatureLevel = 16, 16
+		put := func(field string) string {
+			return run.send("PUT", tc.path, fmt.Sprintf(tc.body, field), "Idempotency-Key", "reused").body
+		}
+		run.send("PUT", tc.path, fmt.Sprintf(tc.body, ","+tc.restricted))
+		wantTexts(t, put(""), `"revision"`, "!"+tc.open)
+		run.send("PATCH", tc.path, "{"+tc.open+"}")
+		for _, level := range []uint32{16, 17} {
+			run.cluster.state.FeatureLevel = level
+			wantTexts(t, put(""), tc.open)
+			wantTexts(t, put(","+tc.open), "idempotency_key_reused")
 		}
 	}
 }

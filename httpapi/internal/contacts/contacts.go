@@ -22,6 +22,7 @@ var ContactResource = rest.Resource[store.ContactID, store.ContactHandle, store.
 
 	WarnOfRequest: warnOfSavedContact,
 	Prepare:       copyStoredBlock,
+	KeptByApply:   "blocked",
 }
 
 func noteOmittedBlock(c *rest.Request, put *fsm.PutContact) {

@@ -28,6 +28,7 @@ const FirstKeptLevel = 13
 // KeepNewerFields returns the action for the handler of the resource's PUT.
 func (n *Resource[ID, H, R, V, P]) KeepNewerFields(put handler) Action {
 	keeper := fieldKeeper{resource: n.Patchable(), keptTogether: n.KeptTogether, listAlsoKept: n.ListAlsoKept, put: put}
+	keeper.keptByApply = n.KeptByApply
 	action := BodyAction[P, V](keeper.handlePut)
 	action.KeepsFields, action.KeptTogether = true, n.KeptTogether
 	return action
@@ -36,6 +37,7 @@ func (n *Resource[ID, H, R, V, P]) KeepNewerFields(put handler) Action {
 type fieldKeeper struct {
 	resource     Patchable
 	keptTogether []string
+	keptByApply  string
 	listAlsoKept func(stated, stored map[string]any) [][]string
 	put          handler
 }
@@ -48,11 +50,12 @@ func (k fieldKeeper) handlePut(a *API, c *Request) (Response, error) {
 	if !isKeyReused(err) || !hasRunEarlierRelease(a) {
 		return response, err
 	}
-	c.Body, c.Amendment = stated, nil
+	c.Body = stated
 	c.looksUpKey, c.keepsNothing = true, true
-	response, err = k.put(a, c)
-	if !isKeyReused(err) {
-		return response, err
+	for _, c.Amendment = range []*fsm.Amendment{fsm.PatchMarkerOf(c.Path["id"], canonicalPut(c.statedFields()), 0), nil} {
+		if response, err = k.put(a, c); !isKeyReused(err) {
+			return response, err
+		}
 	}
 	c.skipsDefaults = true
 	return k.put(a, c)
@@ -71,7 +74,7 @@ func isKeyReused(err error) bool {
 
 func (k fieldKeeper) putKeepingFields(a *API, c *Request) (Response, error) {
 	stated, err := strictjson.DecodeObject(c.Body)
-	omitted := k.listOmittedFields(stated)
+	omitted := append(k.listOmittedFields(stated), k.listKeptUntilUpgraded(a, c, stated)...)
 	if err != nil || len(omitted) == 0 {
 		return k.put(a, c)
 	}
@@ -143,6 +146,22 @@ func (k fieldKeeper) listOmittedFields(stated map[string]any) []strictjson.Omitt
 		group = append(group, strictjson.OmittedField{Path: []string{name}})
 	}
 	return append(omitted, group...)
+}
+
+// listKeptUntilUpgraded returns the field keptByApply if Apply cannot keep it yet, and it has a value. Like a tagged field, it then
+// is no part of the request that the idempotency key stands for. A resource without a value costs no linearizable read.
+func (k fieldKeeper) listKeptUntilUpgraded(a *API, c *Request, stated map[string]any) []strictjson.OmittedField {
+	v, release := a.Cluster.Borrow(0)
+	defer release()
+	if _, isStated := stated[k.keptByApply]; isStated || k.keptByApply == "" || v.Has(feature.OmissionsKeep) {
+		return nil
+	}
+	field := []strictjson.OmittedField{{Path: []string{k.keptByApply}}}
+	if merged, _, err := k.addStoredValues(v, c.Path["id"], stated, field); merged == nil && err == nil {
+		return nil
+	}
+	field[0].IsTagged = true
+	return field
 }
 
 func (k fieldKeeper) putWithStoredValues(a *API, c *Request, stated map[string]any, omitted []strictjson.OmittedField) (Response, error) {

@@ -39,6 +39,9 @@ type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command
 	// KeptTogether lists fields from before FirstKeptLevel that a PUT keeps if it omits all of them.
 	KeptTogether []string
 
+	// KeptByApply names a field whose value the command itself keeps if a PUT omits it. It may be empty.
+	KeptByApply string
+
 	// ListAlsoKept returns the paths of further fields that a PUT keeps, given its body and the stored fields. It may be nil.
 	ListAlsoKept func(stated, stored map[string]any) [][]string
 

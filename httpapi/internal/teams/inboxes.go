@@ -31,6 +31,7 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 	Prepare:       prepareInbox,
 	SetDefaults:   setInboxDefaults,
 	ListAlsoKept:  listModeTarget,
+	KeptByApply:   "access",
 }
 
 // prepareInbox completes a command. It lets a client send back the defaults for forms that it has read while the
