@@ -20,7 +20,6 @@ var briefFlags = map[string]string{
 	"flood":     "--connections 20 --writes 5 --port-base PORT",
 	"growth":    "--agents 20 --laps 2 --port-base PORT",
 	"overload":  "--times 2 --connections 50 --length 1s --rounds 1 --port-base PORT",
-	"profile":   "--seconds 1 --out /dev/null --port-base PORT",
 	"release":   "--round 500ms --rounds 1 --port-base PORT",
 	"restart":   "--conversations 20000 --load 1s --port-base PORT",
 	"scale":     "--conversations 20000 --open 100 --port-base PORT",

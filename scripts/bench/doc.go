@@ -15,7 +15,6 @@
 //   - growth: the CPU time of every route and command, in a company and in one ten times as large.
 //   - signing: a cluster that signs its history, compared with one that does not.
 //   - release: the working tree, compared with the newest release.
-//   - profile: nothing; it saves the CPU profile by which scripts/package optimises the binary.
 //   - restart: restart times after a snapshot, kill -9 and a graceful stop, compared with the newest release.
 //   - failover: the gap in assignments after kill -9 and after a graceful stop of the leader.
 //     Nothing is asserted.

@@ -28,7 +28,6 @@ var commands = map[string]func(context.Context, []string) error{
 	"flood":     benchFlood,
 	"growth":    benchGrowth,
 	"overload":  benchOverload,
-	"profile":   benchProfile,
 	"release":   benchRelease,
 	"restart":   benchRestart,
 	"scale":     benchScale,

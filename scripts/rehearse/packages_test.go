@@ -7,8 +7,6 @@ import (
 	"runtime"
 	"sync"
 	"testing"
-
-	"github.com/rondohq/rondo/scripts/tier"
 )
 
 const (
@@ -39,12 +37,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// buildPackages optimises by the profile only in the tier All, because that compiles every package again.
 func buildPackages(into string) (string, error) {
 	cmd := exec.Command("../package", "--arch", runtime.GOARCH, into)
-	if tier.Current() != tier.All {
-		cmd.Args = append(cmd.Args, "--quick")
-	}
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 	return into, cmd.Run()
 }
