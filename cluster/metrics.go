@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	metrics "github.com/hashicorp/go-metrics/compat"
+	metrics "github.com/hashicorp/go-metrics"
 )
 
 // RaftMetrics holds a group's Raft metrics. Other metrics come from the state; see Latest.

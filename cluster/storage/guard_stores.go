@@ -11,8 +11,8 @@ import (
 // ErrNewer is returned by Options.Verify for an intact entry that this binary cannot decode.
 var ErrNewer = errors.New("log entry was written by a newer version")
 
-// Decorators hide the optional interfaces of the wrapped store. These are the ones that raft
-// v1.7.3 checks for (v1.8.0 adds CommitTrackingLogStore).
+// Decorators hide the optional interfaces of the wrapped store. Raft checks for this one, and for
+// CommitTrackingLogStore only with RestoreCommittedLogs, which must therefore stay off.
 var _ raft.MonotonicLogStore = (*guardedLogs)(nil)
 
 type guardedLogs struct {

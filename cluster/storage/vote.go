@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The keys raft v1.7.3 keeps in its stable store.
+// The keys raft v1.8.0 keeps in its stable store.
 const (
 	keyCurrentTerm  = "CurrentTerm"
 	keyLastVoteTerm = "LastVoteTerm"

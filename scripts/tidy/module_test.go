@@ -11,27 +11,18 @@ import (
 	"testing"
 
 	"golang.org/x/mod/modfile"
-	"golang.org/x/mod/semver"
 )
 
-// A pinnedVersion is a module version known to work with the other pins; the latest versions do not build
-// together. To upgrade one, update it here and run the full test suite.
-type pinnedVersion struct {
-	version string
-	orOlder bool
-	why     string
+// reviewedVersions are the versions whose internals Rondo relies on. See "Upgrade the libraries" in cluster/README.md.
+var reviewedVersions = map[string]string{
+	"github.com/hashicorp/raft":           "v1.8.0",
+	"github.com/hashicorp/raft-boltdb/v2": "v2.4.2",
+	"github.com/hashicorp/memberlist":     "v0.7.0",
+	"go.etcd.io/bbolt":                    "v1.5.1",
 }
 
-var pins = map[string]pinnedVersion{
-	"github.com/hashicorp/raft":           {version: "v1.7.3", why: "v1.8.0 needs go-metrics v0.7.0, which raft-boltdb cannot build with"},
-	"github.com/hashicorp/raft-boltdb/v2": {version: "v2.3.1", why: "tested with the pinned versions of raft and bbolt"},
-	"github.com/hashicorp/memberlist":     {version: "v0.6.0", why: "v0.7.0 needs go-metrics v0.7.0, which raft-boltdb cannot build with"},
-	"github.com/hashicorp/go-metrics":     {version: "v0.6.1", orOlder: true, why: "v0.7.0 dropped the package compat that raft-boltdb imports"},
-	"go.etcd.io/bbolt":                    {version: "v1.5.1", why: "raft-boltdb requires only v1.3.5"},
-}
-
-// checkPinnedModules reports pinned modules that are missing, replaced or at another version.
-func checkPinnedModules(t *sourceTree) []finding {
+// checkModules reports replaced modules, and reviewed ones that are missing or at another version.
+func checkModules(t *sourceTree) []finding {
 	i := slices.IndexFunc(t.files, func(f *sourceFile) bool { return f.path == "go.mod" })
 	if i < 0 {
 		return []finding{{"go.mod", 0, "the file is missing"}}
@@ -44,17 +35,16 @@ func checkPinnedModules(t *sourceTree) []finding {
 	seen := map[string]bool{}
 	for _, require := range mod.Require {
 		path, version := require.Mod.Path, require.Mod.Version
-		p, pinned := pins[path]
 		seen[path] = true
-		switch {
-		case !pinned || version == p.version || p.orOlder && semver.Compare(version, p.version) < 0:
-		default:
-			found = append(found, finding{"go.mod", require.Syntax.Start.Line, fmt.Sprintf("%s %s is pinned to %s (%s): run go get %s@%s", path, version, p.version, p.why, path, p.version)})
+		if reviewed, ok := reviewedVersions[path]; ok && version != reviewed {
+			advice := `check the assumptions under "Upgrade the libraries" in cluster/README.md, and then update reviewedVersions`
+			message := fmt.Sprintf("%s is at %s, but %s was reviewed: %s", path, version, reviewed, advice)
+			found = append(found, finding{"go.mod", require.Syntax.Start.Line, message})
 		}
 	}
-	for _, path := range slices.Sorted(maps.Keys(pins)) {
+	for _, path := range slices.Sorted(maps.Keys(reviewedVersions)) {
 		if !seen[path] {
-			found = append(found, finding{"go.mod", 0, fmt.Sprintf("%s %s is not required: run go get %s@%s", path, pins[path].version, path, pins[path].version)})
+			found = append(found, finding{"go.mod", 0, fmt.Sprintf("%s is not required: run go get %[1]s@%s", path, reviewedVersions[path])})
 		}
 	}
 	for _, replace := range mod.Replace {
@@ -111,25 +101,23 @@ func findDirectory(t *sourceTree, dir string) []finding {
 	return found
 }
 
-func TestCheckPinnedModules(t *testing.T) {
+func TestCheckModules(t *testing.T) {
 	source := func(old, new string) map[string]string {
 		var b strings.Builder
 		b.WriteString("module " + modulePath + "\n\nrequire (\n")
-		for _, path := range slices.Sorted(maps.Keys(pins)) {
-			b.WriteString("\t" + path + " " + pins[path].version + "\n")
+		for _, path := range slices.Sorted(maps.Keys(reviewedVersions)) {
+			b.WriteString("\t" + path + " " + reviewedVersions[path] + "\n")
 		}
 		b.WriteString(")\n")
 		return singleFile("go.mod", strings.Replace(b.String(), old, new, 1))
 	}
-	wantFindings(t, checkPinnedModules, []ruleCase{
-		{"newer raft", source("raft v1.7.3", "raft v1.7.4"), "hashicorp/raft v1.7.4 is pinned to v1.7.3"},
-		{"older bbolt", source("bbolt v1.5.1", "bbolt v1.4.0"), "bbolt v1.4.0 is pinned to v1.5.1"},
-		{"newer metrics", source("go-metrics v0.6.1", "go-metrics v0.7.0"), "go-metrics v0.7.0 is pinned to v0.6.1"},
-		{"no memberlist", source("\tgithub.com/hashicorp/memberlist v0.6.0\n", ""), "memberlist v0.6.0 is not required"},
-		{"replace", source("\n)\n", "\n)\n\nreplace github.com/hashicorp/raft => ../raft\n"), "go.mod:11: replace"},
+	wantFindings(t, checkModules, []ruleCase{
+		{"newer raft", source("raft v1.8.0", "raft v1.8.1"), "hashicorp/raft is at v1.8.1, but v1.8.0 was reviewed"},
+		{"older bbolt", source("bbolt v1.5.1", "bbolt v1.4.0"), "bbolt is at v1.4.0, but v1.5.1 was reviewed"},
+		{"no memberlist", source("\tgithub.com/hashicorp/memberlist v0.7.0\n", ""), "memberlist is not required"},
+		{"replace", source("\n)\n", "\n)\n\nreplace github.com/hashicorp/raft => ../raft\n"), "go.mod:10: replace"},
 		{"no go.mod", singleFile("README.md", ""), "the file is missing"},
-		{"older metrics", source("go-metrics v0.6.1", "go-metrics v0.5.4"), ""},
-		{"as pinned", source("", ""), ""},
+		{"as reviewed", source("", ""), ""},
 	})
 }
 

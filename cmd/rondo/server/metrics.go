@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"time"
 
-	metrics "github.com/hashicorp/go-metrics/compat"
-	bridge "github.com/hashicorp/go-metrics/compat/prometheus"
+	metrics "github.com/hashicorp/go-metrics"
+	bridge "github.com/hashicorp/go-metrics/prometheus"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"

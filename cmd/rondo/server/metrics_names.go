@@ -28,8 +28,8 @@ func withPrometheusNames(from prometheus.Gatherer) prometheus.Gatherer {
 }
 
 // countSummaries lists every library summary that measures a count or bytes; all others measure
-// milliseconds. It comes from the AddSample calls in hashicorp/raft v1.7.3, raft-boltdb v2.3.1
-// and memberlist v0.6.0 (MeasureSince is always a time). Review it when you upgrade those
+// milliseconds. It comes from the AddSample calls in hashicorp/raft v1.8.0, raft-boltdb v2.4.2
+// and memberlist v0.7.0 (MeasureSince is always a time). Review it when you upgrade those
 // libraries.
 var countSummaries = map[string]bool{
 	"raft_fsm_applyBatchNum":      true,

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	metrics "github.com/hashicorp/go-metrics/compat"
-	bridge "github.com/hashicorp/go-metrics/compat/prometheus"
+	metrics "github.com/hashicorp/go-metrics"
+	bridge "github.com/hashicorp/go-metrics/prometheus"
 	"github.com/prometheus/client_golang/prometheus"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"unicode"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 	"golang.org/x/text/unicode/norm"
 )
 
