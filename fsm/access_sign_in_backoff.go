@@ -3,9 +3,9 @@ package fsm
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // A signInBackoffPolicy is a backoff policy. After free attempts, the delay starts at one second and
@@ -36,7 +36,7 @@ type TryMarks struct {
 // SignInAttemptKeys returns the marks of an attempt. agent is the agent with that name, or 0. Known and
 // unknown names are throttled alike.
 func SignInAttemptKeys(s *store.State, name string, agent store.AgentHandle, address string) TryMarks {
-	name, from := strings.ToLower(name), signInAttemptKey("address", address)
+	name, from := unicode17.ToLower(name), signInAttemptKey("address", address)
 	if row, ok := s.Credentials.Get(agent); ok && row.HasSignedInFrom(from) {
 		return TryMarks{signInAttemptKey("name at address", name+" "+address), from}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // Limits of a WebhookRequest.
@@ -71,13 +72,13 @@ func (c PutWebhook) checkHeaders(check *store.Validator) {
 		check.Add("/headers", "too_many", "%d items, but at most %d are allowed", count, MaxWebhookHeaders)
 		return
 	}
-	seen := []string{strings.ToLower(c.HeaderName)}
+	seen := []string{unicode17.ToLower(c.HeaderName)}
 	checkName := func(pointer, name string) {
 		checkHeaderName(check, pointer, name)
-		if name != "" && slices.Contains(seen, strings.ToLower(name)) {
+		if name != "" && slices.Contains(seen, unicode17.ToLower(name)) {
 			check.Add(pointer, "duplicate", "%q is listed twice", store.TruncateText(name))
 		}
-		seen = append(seen, strings.ToLower(name))
+		seen = append(seen, unicode17.ToLower(name))
 	}
 	for _, name := range c.secretHeaderNames() {
 		checkName("/secret_headers", name)
@@ -89,7 +90,7 @@ func (c PutWebhook) checkHeaders(check *store.Validator) {
 		if store.HasPlaceholder(header.Value) {
 			check.Add("/headers", "format", "headers are fixed; use placeholders only in the URL and the body")
 		}
-		if strings.ToLower(header.Name) == "authorization" {
+		if unicode17.ToLower(header.Name) == "authorization" {
 			check.Add("/headers", "reserved", "exports would show this credential; set Authorization as a secret header")
 		}
 	}
@@ -114,7 +115,7 @@ func (r WebhookRequest) secretHeaderNames() []string {
 
 func checkHeaderName(check *store.Validator, pointer, name string) {
 	const allowed = "abcdefghijklmnopqrstuvwxyz0123456789-"
-	switch lower := strings.ToLower(name); {
+	switch lower := unicode17.ToLower(name); {
 	case name == "" || len(name) > MaxHeaderNameBytes || !isPrintable(name) || strings.Trim(lower, allowed) != "":
 		check.Add(pointer, "format", "must be at most %d letters, digits and hyphens, such as X-Api-Key", MaxHeaderNameBytes)
 	case slices.Contains(reservedHeaders, lower):
@@ -123,7 +124,7 @@ func checkHeaderName(check *store.Validator, pointer, name string) {
 }
 
 func checkPrintableValue(check *store.Validator, pointer, value string, limit int) {
-	if len(value) > limit || !isPrintable(value) || strings.TrimSpace(value) != value {
+	if len(value) > limit || !isPrintable(value) || unicode17.TrimSpace(value) != value {
 		check.Add(pointer, "format", "must be at most %d printable ASCII characters, without a space at either end", limit)
 	}
 }

@@ -6,11 +6,13 @@ package casefold
 import (
 	"strings"
 	"unicode/utf8"
+
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 var folds = func() map[rune]string {
 	folds := map[rune]string{}
-	for word := range strings.FieldsSeq(table) {
+	for word := range strings.FieldsFuncSeq(table, unicode17.IsSpace) {
 		r, size := utf8.DecodeRuneInString(word)
 		folds[r] = word[size:]
 	}

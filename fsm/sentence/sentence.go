@@ -7,8 +7,9 @@ package sentence
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // Stored is the stored form of a message: its number in the list and its arguments. The text is
@@ -152,7 +153,7 @@ func (s Stored) render(wording map[uint16]string) (text string, ok bool) {
 			return "", false
 		}
 		if verb == 'q' {
-			word = strconv.Quote(word)
+			word = unicode17.Quote(word)
 		}
 		out.WriteString(word)
 		args = args[1:]

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/domains"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // A companyKey is a key in the index of reserved and queued conversations by the traits of their contacts.
@@ -23,7 +24,7 @@ func (c *Conversation) companyKeys() (keys []companyKey) {
 	if c == nil || c.Assignment.Company == nil || !c.IsReserved() && c.Assignment.State != StateWaiting {
 		return nil
 	}
-	for text := range strings.FieldsSeq(*c.Assignment.Company) {
+	for text := range strings.FieldsFuncSeq(*c.Assignment.Company, unicode17.IsSpace) {
 		trait, _ := strconv.ParseUint(text, 16, 32)
 		keys = append(keys, companyKey{uint32(trait), c.Handle})
 	}

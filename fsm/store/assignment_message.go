@@ -3,6 +3,8 @@ package store
 import (
 	"strings"
 	"unicode/utf8"
+
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // MaxGreetingRunes limits the length of an assignment message template.
@@ -56,7 +58,7 @@ func CutPlaceholder(template string) (before, name, otherwise, after string, fou
 	}
 	inside, after, whole := strings.Cut(rest, "}}")
 	name, otherwise, _ = strings.Cut(inside, "|")
-	return before, strings.TrimSpace(name), strings.TrimSpace(otherwise), after, true, whole
+	return before, unicode17.TrimSpace(name), unicode17.TrimSpace(otherwise), after, true, whole
 }
 
 // CheckMessageTemplate validates a template's length and placeholders.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/domains"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // OwnAddresses returns the company's email addresses that a connector's settings name, the mailbox's first.
@@ -20,7 +21,7 @@ var tenantDomains = []string{"onmicrosoft.com", "googlegroups.com", "zendesk.com
 // CompanyDomainOf returns the domain that an email address, or the id of a mailing list, shares with the rest of its
 // company. It returns "" for a public mail provider.
 func (s *State) CompanyDomainOf(address string) string {
-	host := strings.ToLower(address[strings.LastIndexByte(address, '@')+1:])
+	host := unicode17.ToLower(address[strings.LastIndexByte(address, '@')+1:])
 	domain := domains.CompanyDomain(host, s.FeatureLevel)
 	if !slices.Contains(tenantDomains, domain) {
 		return domain
@@ -35,8 +36,8 @@ func (s *State) CompanyDomainOf(address string) string {
 func (s *State) IsCompanyAddress(address string, own []string) bool {
 	domain := s.CompanyDomainOf(address)
 	matches := func(known string) bool {
-		mayShareDomain := domain != "" && len(known) > len(domain) && strings.EqualFold(known[len(known)-len(domain):], domain)
-		return strings.EqualFold(known, address) || mayShareDomain && s.CompanyDomainOf(known) == domain
+		mayShareDomain := domain != "" && len(known) > len(domain) && unicode17.EqualFold(known[len(known)-len(domain):], domain)
+		return unicode17.EqualFold(known, address) || mayShareDomain && s.CompanyDomainOf(known) == domain
 	}
 	for agent := range s.Agents.AscendByID("") {
 		if agent.Email != "" && matches(agent.Email) {

@@ -4,8 +4,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // Check validates the condition without the state, and reports each error at its node's JSON
@@ -269,11 +270,11 @@ func (f *ConditionField) checkNumber(check *Validator, pointer, value string) {
 
 // ReplaceUnprintable replaces control characters and invalid UTF-8 in s, for use in a message.
 func ReplaceUnprintable(s string) string {
-	if utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0 {
+	if utf8.ValidString(s) && strings.IndexFunc(s, unicode17.IsControl) < 0 {
 		return s
 	}
 	return strings.Map(func(r rune) rune {
-		if r == utf8.RuneError || unicode.IsControl(r) {
+		if r == utf8.RuneError || unicode17.IsControl(r) {
 			return '?'
 		}
 		return r

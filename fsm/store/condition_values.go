@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // fieldValue returns the current value of a field. Each value is a row read or an index lookup, never
@@ -83,7 +84,7 @@ func (f *ConditionContext) countryAnswer() string {
 	}
 	for _, fields := range [...][]Attribute{f.Answers, f.Contact.Fields} {
 		for _, field := range fields {
-			isCountry := strings.EqualFold(field.Name, "country") || strings.EqualFold(field.Name, "land") // names are ASCII
+			isCountry := unicode17.EqualFold(field.Name, "country") || unicode17.EqualFold(field.Name, "land") // names are ASCII
 			if isCountry && field.Value != "" {
 				return field.Value
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/fold"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // A ContactPropertyKey is a key in the index that contacts are filtered by. A contact has one for each
@@ -188,7 +189,7 @@ const (
 // addresses where folding changes them. Otherwise the id and address indexes serve the search.
 func (c *Contact) searchWords() iter.Seq[string] {
 	return func(yield func(string) bool) {
-		words := strings.Fields(fold.Text(c.Name))
+		words := unicode17.Fields(fold.Text(c.Name))
 		words = words[:min(len(words), maxSearchWords)]
 		for i, word := range words {
 			if !slices.Contains(words[:i], word) && !yield(truncateSearchWord(word)) {

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/rondohq/rondo/rotation"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // Limits of leave calendars.
@@ -62,7 +61,7 @@ func checkPhrases(check *Validator, pointer string, phrases []string) {
 }
 
 func checkPhrase(check *Validator, pointer, phrase string) {
-	if strings.TrimFunc(phrase, unicode.IsSpace) == "" {
+	if unicode17.TrimSpace(phrase) == "" {
 		check.Add(pointer, "required", "the text is empty; enter a word or remove the item")
 	}
 	check.CheckText(pointer, phrase, MaxPhraseRunes)

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/rondohq/rondo/fsm/casefold"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 var (
@@ -23,7 +24,7 @@ no|n|false|off|0|unchecked|nein|falsch|non|não
 `
 
 // tagsInCapitals are common language tags that look like region codes when they are written in capitals.
-var tagsInCapitals = strings.Fields(`AF-ZA AR-AE AR-EG AR-MA AR-SA BE-BY CA-ES DE-AT DE-CH DE-IT DE-LI DE-LU ES-419 ES-MX ES-PE ES-US ET-EE
+var tagsInCapitals = unicode17.Fields(`AF-ZA AR-AE AR-EG AR-MA AR-SA BE-BY CA-ES DE-AT DE-CH DE-IT DE-LI DE-LU ES-419 ES-MX ES-PE ES-US ET-EE
 	FR-BE FR-CA FR-CH FR-LU FR-MA IT-CH MS-MY NL-BE PT-AO PT-BR RO-MD RU-BY RU-KZ RU-UA SL-SI SR-RS SV-FI SV-SE`)
 
 // ReadingTablesDigest identifies the words that the readings know, so that a test notices a change.
@@ -36,7 +37,7 @@ func ReadingTablesDigest() string {
 
 func indexPlainLetters() map[rune]rune {
 	letters := map[rune]rune{}
-	for word := range strings.FieldsSeq(accentTable) {
+	for word := range strings.FieldsFuncSeq(accentTable, unicode17.IsSpace) {
 		for _, accented := range word[1:] {
 			letters[accented] = rune(word[0])
 		}
@@ -46,7 +47,7 @@ func indexPlainLetters() map[rune]rune {
 
 func indexCodesByName(table string) map[string]string {
 	codes := map[string]string{}
-	for line := range strings.SplitSeq(strings.TrimSpace(table), "\n") {
+	for line := range strings.SplitSeq(unicode17.TrimSpace(table), "\n") {
 		names := strings.Split(line, "|")
 		for _, name := range names {
 			codes[strings.Join(splitName(name), " ")] = names[0]

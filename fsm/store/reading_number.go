@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/casefold"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // An answer that is read as a number is a range: "500", "501-1,000", "500+" or "under $5k".
@@ -21,7 +22,7 @@ type numberBound struct {
 type numberRange struct{ low, high numberBound }
 
 // unitWords say what is counted, and do not change the number.
-var unitWords = strings.Fields(`$ € £ ¥ ₹ us$ r$ a$ c$ usd eur gbp chf jpy cny inr cad aud nzd sek nok dkk pln czk brl mxn
+var unitWords = unicode17.Fields(`$ € £ ¥ ₹ us$ r$ a$ c$ usd eur gbp chf jpy cny inr cad aud nzd sek nok dkk pln czk brl mxn
 	euro euros dollar dollars employees people users seats mitarbeiter mitarbeitende personen`)
 
 // scaleWords gives the zeros that a word adds to the number before it. A word that is listed with a capital needs it, because

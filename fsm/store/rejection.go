@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/sentence"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // A RejectionReason is the machine-readable cause of a rejection: the `code` of the problem response.
@@ -250,7 +250,7 @@ func (c *Validator) CheckText(pointer, s string, limit int) {
 		c.Add(pointer, "encoding", "not valid UTF-8")
 	case utf8.RuneCountInString(s) > limit:
 		c.Add(pointer, "too_long", "%d characters, but at most %d are allowed", utf8.RuneCountInString(s), limit)
-	case strings.IndexFunc(s, unicode.IsControl) >= 0:
+	case strings.IndexFunc(s, unicode17.IsControl) >= 0:
 		c.Add(pointer, "characters", "control characters are not allowed")
 	}
 }
@@ -374,12 +374,12 @@ func (r *Rejection) WithoutMessages() *Rejection {
 // collapses control characters and white space to single spaces, and truncates to limit runes.
 func SanitizeText(text string, limit int) string {
 	blank := func(r rune) rune {
-		if unicode.IsControl(r) {
+		if unicode17.IsControl(r) {
 			return ' '
 		}
 		return r
 	}
-	text = strings.Join(strings.Fields(strings.Map(blank, strings.ToValidUTF8(text, ""))), " ")
+	text = strings.Join(unicode17.Fields(strings.Map(blank, strings.ToValidUTF8(text, ""))), " ")
 	if utf8.RuneCountInString(text) > limit {
 		text = string([]rune(text)[:limit])
 	}

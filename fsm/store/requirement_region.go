@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/unicode17"
 )
 
 // A required region matches an agent's in any letter case. If no member of the team has it, the agents who have its country
@@ -48,7 +49,7 @@ func (s *State) countryInPlaceOf(region string, team TeamHandle) string {
 }
 
 func hasRegion(agent *Agent, wanted string) bool {
-	return slices.ContainsFunc(agent.Regions, func(region string) bool { return strings.EqualFold(region, wanted) })
+	return slices.ContainsFunc(agent.Regions, func(region string) bool { return unicode17.EqualFold(region, wanted) })
 }
 
 // wholeCountryOf returns the code of the country that a region names, or "" for a part of a country and for any other text.

@@ -1,6 +1,10 @@
 package store
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/unicode17"
+)
 
 // closestName returns the element of names that name is most likely a typo of, or "".
 func closestName(name string, names []string) string {
@@ -10,7 +14,7 @@ func closestName(name string, names []string) string {
 	}
 	best, bestDistance := "", max(2, len(name)/4)+1
 	for _, known := range names {
-		if d := EditDistance(strings.ToLower(name), known); d < bestDistance && d < len(known) {
+		if d := EditDistance(unicode17.ToLower(name), known); d < bestDistance && d < len(known) {
 			best, bestDistance = known, d
 		}
 	}

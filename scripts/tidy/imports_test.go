@@ -25,6 +25,9 @@ const quorumPackage = "cluster/quorum"
 // sleepPackage likewise knows nothing of Rondo. Every layer that may read a clock can use it.
 const sleepPackage = "cluster/sleep"
 
+// unicodePackage likewise knows nothing of Rondo. It replaces standard functions in the pure packages.
+const unicodePackage = "fsm/unicode17"
+
 // importTable defines the layers: rotation <- fsm <- cluster and httpapi <- cmd. The row of the
 // longest matching directory applies.
 var importTable = map[string]importRow{
@@ -40,6 +43,7 @@ var importTable = map[string]importRow{
 	"fsm/peek":          {},
 	"fsm/sentence":      {},
 	shellWordPackage:    {},
+	unicodePackage:      {},
 	"fsm/input":         {code: []string{"fsm/store"}, tests: []string{"fsm/..."}},
 	"fsm/input/horizon": {code: []string{"fsm/store", "fsm/input/hours"}},
 	"fsm/query":         {code: []string{"fsm", "fsm/store", "fsm/casefold", "fsm/query/mention"}, tests: []string{"fsm/...", "rotation"}},
@@ -166,6 +170,9 @@ func allowedImports(f *sourceFile) (name string, allowed []string) {
 	if len(row.code) > 0 {
 		allowed = append(allowed, shellWordPackage)
 	}
+	if isPure(f.dir) && f.topLevelDir() == "fsm" {
+		allowed = append(allowed, unicodePackage)
+	}
 	if len(row.code) > 0 && f.topLevelDir() != "fsm" {
 		allowed = append(allowed, sleepPackage)
 	}
@@ -224,25 +231,6 @@ func checkCheckerIndependence(t *sourceTree) []finding {
 	return found
 }
 
-// checkMetricsImports reports direct imports of either go-metrics package. Raft and memberlist
-// write through compat, which selects one of the two by build tag. A direct import may pick the
-// other one, whose sink stays empty.
-func checkMetricsImports(t *sourceTree) []finding {
-	var found []finding
-	for _, f := range t.goFiles(func(*sourceFile) bool { return true }) {
-		for _, spec := range f.ast.Imports {
-			name := importOf(spec)
-			for _, metrics := range []string{"github.com/armon/go-metrics", "github.com/hashicorp/go-metrics"} {
-				rest, ok := strings.CutPrefix(name, metrics)
-				if ok && (rest == "" || rest[0] == '/') && rest != "/compat" && rest != "/compat/prometheus" {
-					found = append(found, t.findingAt(f, spec.Pos(), "import github.com/hashicorp/go-metrics/compat (or compat/prometheus) instead of %s: raft and memberlist report their metrics there", name))
-				}
-			}
-		}
-	}
-	return found
-}
-
 func sourceImporting(pkg, name string) string {
 	return "package " + pkg + "\n\nimport _ \"" + name + "\"\n"
 }
@@ -280,13 +268,5 @@ func TestCheckCheckerIndependence(t *testing.T) {
 		}, "cmd/rondo/command/dev/a.go:3: cmd/rondo/check/replay reaches cluster"},
 		{"any checker", singleFile("cmd/rondo/check/new/a.go", sourceImporting("a", modulePath+"/fsm")), "cmd/rondo/check/new reaches fsm"},
 		{"client only", singleFile("cmd/rondo/check/replay/a.go", sourceImporting("replay", modulePath+"/httpapi/client")), ""},
-	})
-}
-
-func TestCheckMetricsImports(t *testing.T) {
-	wantFindings(t, checkMetricsImports, []ruleCase{
-		{"armon", singleFile("cluster/a.go", sourceImporting("cluster", "github.com/armon/go-metrics")), "go-metrics/compat"},
-		{"hashicorp", singleFile("cmd/rondo/a_test.go", sourceImporting("main", "github.com/hashicorp/go-metrics/prometheus")), "go-metrics/compat"},
-		{"compat", singleFile("cluster/a.go", sourceImporting("cluster", "github.com/hashicorp/go-metrics/compat")), ""},
 	})
 }

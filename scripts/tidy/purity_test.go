@@ -10,7 +10,7 @@ import (
 )
 
 // Invariant: the pure packages compute the same bytes on every node and on every replay. They
-// therefore use no clock, randomness, goroutines, floating point or map iteration order.
+// therefore use no clock, randomness, goroutines, floating point, map iteration order or Unicode tables of Go.
 
 // impure lists the subdirectories of pure packages whose code does not run during log replay.
 var impure = map[string]string{
@@ -21,7 +21,7 @@ var impure = map[string]string{
 // pureImports lists the external packages that a pure package may import.
 var pureImports = []string{
 	"bufio", "bytes", "cmp", "crypto/sha256", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "hash/crc32", "io", "iter",
-	"math", "math/bits", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8",
+	"math", "math/bits", "slices", "sort", "strconv", "strings", "time", "unicode/utf8",
 	"github.com/fxamacker/cbor/v2",
 	"github.com/klauspost/compress/s2", // its output may depend on the CPU, but only the decompressed bytes are used
 }
@@ -84,6 +84,8 @@ func checkPureImports(t *sourceTree) []finding {
 			case name == "maps" && t.useDirective(f, spec.Pos(), "ordered"):
 			case name == "maps":
 				found = append(found, t.findingAt(f, spec.Pos(), "map iteration order differs between nodes: use a sorted slice or a Table, or end the line with //tidy:ordered reason"))
+			case name == "unicode":
+				found = append(found, t.findingAt(f, spec.Pos(), "the tables of package unicode change with Go: use %s", unicodePackage))
 			case name == "sync" || name == "sync/atomic" || name == "context":
 				found = append(found, t.findingAt(f, spec.Pos(), "%s is pure and runs on one goroutine: keep %s in cluster", f.topLevelDir(), name))
 			default:
@@ -249,6 +251,9 @@ func TestCheckPureImports(t *testing.T) {
 		{"unsafe", singleFile("rotation/a.go", sourceImporting("rotation", "unsafe")), "may not import unsafe"},
 		{"hash/maphash", singleFile("fsm/a.go", sourceImporting("fsm", "hash/maphash")), "may not import hash/maphash"},
 		{"runtime", singleFile("fsm/a.go", sourceImporting("fsm", "runtime")), "may not import runtime"},
+		{"unicode", singleFile("fsm/a.go", sourceImporting("fsm", "unicode")), "use fsm/unicode17"},
+		{"x/text", singleFile("fsm/a.go", sourceImporting("fsm", "golang.org/x/text/cases")), "may not import golang.org/x/text/cases"},
+		{"regexp", singleFile("fsm/a.go", sourceImporting("fsm", "regexp")), "may not import regexp"},
 		{"sync", singleFile("fsm/a.go", sourceImporting("fsm", "sync")), "keep sync in cluster"},
 		{"maps", singleFile("fsm/a.go", sourceImporting("fsm", "maps")), "//tidy:ordered"},
 		{"reflect", singleFile("fsm/other.go", sourceImporting("fsm", "reflect")), "registry"},
