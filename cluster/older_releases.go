@@ -24,8 +24,8 @@ import (
 
 // The previous release, and the feature level that it supports.
 const (
-	previousVersion      = "0.21.0"
-	previousFeatureLevel = 16
+	previousVersion      = "0.22.0"
+	previousFeatureLevel = 17
 )
 
 // isOlderRelease reports whether the node runs a release before the previous one.

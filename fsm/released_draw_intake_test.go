@@ -83,7 +83,7 @@ func (d intakeGenerator) intakeCommand(t *rapid.T) Command {
 	case roll < 52:
 		return d.botCommand(id)
 	case roll < 64:
-		return anyOf[Command](g, RefundDecision{Decision: d.recentTurn(), Reason: "spam"}, WorkLead{id},
+		return anyOf[Command](g, RefundDecision{Decision: d.recentTurn(), Reason: "spam"}, WorkLead{id}, UndoDecision{Decision: d.recentTurn()},
 			QualifyContact{Contact: d.contactOf(id)}, MarkJunk{Conversation: id, Block: valueOrZero(g, true)}, UndoJunk{id})
 	case roll < 74:
 		return anyOf[Command](g, PutInboxAccess{inbox, d.agent()}, PutInboxAccess{inbox, "sue"},
@@ -147,6 +147,8 @@ func (d intakeGenerator) putBotInbox(id store.InboxID, team store.TeamID) Comman
 		c.Assignment.UnansweredWaits = d.waitPolicy()
 		c.Assignment.Hours = anyOf[store.ScheduleID](d.routingGenerator, "office", "office", "")
 		c.Assignment.CloseInactiveDays = valueOrZero(d.routingGenerator, uint32(1))
+		c.Assignment.HandOffUnanswered = valueOrZero(d.routingGenerator, new(false))
+		c.Assignment.AllowUnassignedForms = valueOrZero(d.routingGenerator, true)
 		if c.Validate() == nil {
 			return c
 		}

@@ -93,6 +93,7 @@ func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
 	case roll < 26:
 		return OpenConversation{ID: store.ConversationID(fmt.Sprint("c", d.state.Conversations.Len())), Inbox: anyOf(d, routingInboxes...), Contact: contact,
 			Priority: valueOrZero(d, anyOf[uint8](d, 3, 7)), Requires: valueOrZero(d, anyOf(d, &store.Requirement{Language: "de"},
+				&store.Requirement{Region: "DE-BY"},
 				&store.Requirement{Skills: []store.SkillNeed{{Skill: "law", Level: 3, Relax: []store.RelaxStep{{AfterSeconds: 20, Level: 1}}}}}))}
 	case roll < 42:
 		agent, _ := d.state.Agents.ByID(me)
@@ -131,6 +132,7 @@ func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
 func (d routingGenerator) putAgent(id store.AgentID) Command {
 	return PutAgent{ID: id, Name: string(id), SortKey: sortKeyOf(string(id)), Skills: []string{"law"},
 		Languages: anyOf(d, nil, []string{"de"}, []string{"German"}), StandingDeputy: valueOrZero(d, d.agent()),
+		Regions:     anyOf(d, nil, []string{"DE"}, []string{"de-by"}),
 		Email:       string(id) + "@desk.example",
 		Suspended:   valueOrZero(d, new(valueOrZero(d, true))),
 		SkillLevels: valueOrZero(d, map[string]uint8{"law": 3}), Limits: anyOf(d, nil, &LimitSettings{Open: d.drawSmallLimit(), BindsPeople: valueOrZero(d, true)})}
@@ -170,6 +172,9 @@ func (d routingGenerator) putInbox(id store.InboxID, team store.TeamID) Command 
 	c.Assignment.ReopenWithinSeconds = valueOrZero(d, new(anyOf[uint32](d, 0, 60)))
 	for _, i := range d.random.Perm(len(routingAgents))[:valueOrZero(d, 3)] {
 		c.Access = append(c.Access, RosterEntry{Agent: routingAgents[i]})
+	}
+	for _, i := range d.random.Perm(len(routingAgents))[:valueOrZero(d, 3)] {
+		c.Members = append(c.Members, RosterEntry{Agent: routingAgents[i]})
 	}
 	return c
 }

@@ -12,7 +12,7 @@ import (
 
 // versionNumber is the number of the release that this tree becomes. The packages and the chart take
 // it from here. Raise it when you add a release to scripts/released.
-const versionNumber = "0.22.0"
+const versionNumber = "0.23.0"
 
 // release is the module version that scripts/package sets, because Go cannot always determine it
 // from the checkout.

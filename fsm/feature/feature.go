@@ -24,7 +24,7 @@ const (
 
 	// MaxLevel is the highest level that this binary supports. A node stops before applying an
 	// entry that needs a higher one.
-	MaxLevel = 17
+	MaxLevel = 18
 )
 
 // IsSupported reports whether this binary can read what was written at a level.

@@ -45,7 +45,7 @@ localStorageCapacityIsolation: false
 // imageScript builds an image from the release's Dockerfile for each of the binaries rondo and pause.
 const imageScript = `
 echo 'int pause(void); int main(void) { for (;;) pause(); }' | gcc -static -xc -o "$DIR/pause" -
-for tag in rondo:0.22.0 pause:local; do
+for tag in rondo:0.23.0 pause:local; do
 	name=${tag%:*}
 	root=$DIR/$name-root
 	install -D "$DIR/$name" "$root/usr/bin/rondo"

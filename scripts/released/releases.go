@@ -38,6 +38,7 @@ var Releases = []Release{
 	{"de675e039cfa80732ecd6c045ebd83c81f2fe96a", "2027-01-03", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 14}},
 	{"c4b28e7d8b3230515c78b5d261bfea310effbc40", "2027-01-04", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 15}},
 	{"6358edee3b9e74a2207c14dd4e09908bf1e62af8", "2027-01-05", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 16}},
+	{"8a0dc037842e210882e6a47c2411120758e4741f", "2027-01-10", Formats{Entry: 1, State: 1, Archive: 1, FeatureLevel: 17}},
 }
 
 // lastWithoutChecksums is the last release that neither checksums its files nor checks host names.

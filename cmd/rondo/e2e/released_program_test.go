@@ -3,9 +3,7 @@ package e2e
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -41,8 +39,6 @@ func TestReleasedClientScriptStillWorks(t *testing.T) {
 	r := released.Newest()
 	acquireClusterSlot(t)
 	steps := readRequestScript(t, releasedFile(r, ".txt"))
-	keepEarlierDefaults(steps)
-	expectNoRestrictedAnswers(steps)
 	hook := startWebhookSink(t)
 	s := newSingleNodeServer(t, "n1")
 	s.start(t, webhookHostsFlag(hook))
@@ -59,31 +55,6 @@ func TestReleasedClientScriptStillWorks(t *testing.T) {
 		}
 	}
 	s.stop(t)
-}
-
-// keepEarlierDefaults adds the line that versions.md gives for a script whose forms rely on rules.
-func keepEarlierDefaults(steps requestScript) {
-	isInbox := regexp.MustCompile(`^/v1/inboxes/[^/]+$`).MatchString
-	for i, s := range steps {
-		if s.method == http.MethodPut && isInbox(s.path) && !strings.Contains(s.body, `"forms"`) {
-			steps[i].body = strings.Replace(s.body, `"assignment":{`, `"assignment":{"forms":"rules",`, 1)
-		}
-	}
-}
-
-// expectNoRestrictedAnswers drops the contact's fields that versions.md says are no longer copied: the answers that
-// the scripts send to the inbox north, which has an access list.
-func expectNoRestrictedAnswers(steps requestScript) {
-	for _, s := range steps {
-		response, _ := s.shape.(map[string]any)
-		contact, _ := response["contact"].(map[string]any)
-		fields, _ := contact["fields"].(map[string]any)
-		for _, answer := range []string{"Seats", "Topics", "Your-message", "utm_source"} {
-			if strings.HasSuffix(s.path, "/forms") {
-				delete(fields, answer)
-			}
-		}
-	}
 }
 
 func webhookHostsFlag(hook string) string {

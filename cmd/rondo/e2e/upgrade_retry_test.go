@@ -1,11 +1,9 @@
 package e2e
 
 import (
-	"encoding/json/v2"
 	"fmt"
 	"maps"
 	"net/http"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-// TestRetriesAcrossUpgrade checks that a retry is recognised after a node is upgraded, and after the upgrade is
-// finished, although the node then has other defaults. After a rollback, it is recognised if the request states the values.
+// TestRetriesAcrossUpgrade checks that a retry is recognised after a node is upgraded, after a rollback, and after the
+// upgrade is finished.
 func TestRetriesAcrossUpgrade(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
@@ -37,21 +35,20 @@ func TestRetriesAcrossUpgrade(t *testing.T) {
 
 	restartWith("")
 	wantRecognised(t, runner, byRelease, "before the upgrade is finished")
-	withDefaults := sendKeyedScript(t, runner, u.steps, ".lap1")
-	wantRecognised(t, runner, withDefaults, "on the same version")
-	withValues := sendKeyedScript(t, runner, withReleaseDefaults(t, u.steps), ".lap2")
+	byNewNode := sendKeyedScript(t, runner, u.steps, ".lap1")
+	wantRecognised(t, runner, byNewNode, "on the same version")
 
 	restartWith(u.oldBinary)
-	wantRecognised(t, runner, withValues, "after a rollback")
+	wantRecognised(t, runner, byNewNode, "after a rollback")
 
 	restartWith("")
 	u.closeDowngradeWindow(t)
-	wantRecognised(t, runner, slices.Concat(byRelease, withDefaults, withValues), "after the upgrade is finished")
+	wantRecognised(t, runner, slices.Concat(byRelease, byNewNode), "after the upgrade is finished")
 
 	const inbox, key, actor = "/v1/inboxes/again.lap0", "Idempotency-Key: again.lap0", "Rondo-Actor: system:program"
 	reused := u.servers[0].requestWithRetry(t, http.MethodPut, inbox, `{"name":"Another"}`, key, actor)
 	reused.want(t, http.StatusUnprocessableEntity, `{"code":"idempotency_key_reused"}`)
-	u.servers[0].get(t, inbox).want(t, http.StatusOK, `{"name":"Renamed","assignment":{"forms":"rules"}}`)
+	u.servers[0].get(t, inbox).want(t, http.StatusOK, `{"name":"Renamed"}`)
 	u.stopNode(t, 0)
 }
 
@@ -66,48 +63,6 @@ var otherPutsWithDefaults = requestScript{
 		actor: "system:program", method: http.MethodPut, path: "/v1/webhooks/again~",
 		body: `{"name":"Again","url":"<hook>","off":true,"header_name":"X-Token","header_value":"a long secret value"}`,
 	},
-}
-
-// withReleaseDefaults makes each PUT state the values whose default has changed, as Versions asks for a rolling upgrade.
-func withReleaseDefaults(t *testing.T, steps requestScript) requestScript {
-	t.Helper()
-	steps = slices.Clone(steps)
-	for i, step := range steps {
-		collection := path.Dir(step.path)
-		var body map[string]any
-		if step.method != http.MethodPut || step.path == "/v1/rules/order" || json.Unmarshal([]byte(step.body), &body) != nil {
-			continue
-		}
-		switch collection {
-		case "/v1/inboxes":
-			setIfOmitted(body, "assignment", map[string]any{})
-			setIfOmitted(body["assignment"], "forms", "rules")
-			setIfOmitted(body["assignment"], "reply_goes_to", "inbox")
-		case "/v1/rules":
-			setIfOmitted(body, "office_hours", "ignore")
-		case "/v1/teams":
-			escalations, _ := body["escalations"].([]any)
-			for _, escalation := range escalations {
-				setIfOmitted(escalation, "hours", "always")
-			}
-		case "/v1/webhooks":
-			setIfOmitted(body, "content_type", "application/cloudevents+json")
-		default:
-			continue
-		}
-		text, err := json.Marshal(body)
-		if err != nil {
-			t.Fatal(err)
-		}
-		steps[i].body = string(text)
-	}
-	return steps
-}
-
-func setIfOmitted(object any, name string, value any) {
-	if fields := object.(map[string]any); fields[name] == nil {
-		fields[name] = value
-	}
 }
 
 // A sentWrite is a step with all that a retry needs.

@@ -97,7 +97,6 @@ type upgradeHarness struct {
 func beginUpgrade(t *testing.T, r released.Release) *upgradeHarness {
 	u := &upgradeHarness{from: r, servers: newTestServers(t, 3), oldBinary: releasedBinary(t, r), webhookAddress: startWebhookSink(t), startedAt: time.Now()}
 	u.steps = slices.DeleteFunc(readRequestScript(t, releasedFile(r, ".txt")), pausesOutgoingRequests)
-	u.steps = withReleaseDefaults(t, u.steps)
 	for _, s := range u.servers {
 		s.useBinary(u.oldBinary)
 		s.start(t, u.serverFlags()...)
