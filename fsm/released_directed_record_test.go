@@ -1,5 +1,3 @@
-//go:build record
-
 package fsm
 
 import (
@@ -12,11 +10,13 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestRecordDirectedLogs records each new or changed directed transcript with the release of the level at which it ends.
 // Recording one again cannot hide a bug, because the digest never comes from this checkout.
 func TestRecordDirectedLogs(t *testing.T) {
+	tier.RequireByName(t)
 	pending := map[released.Release][]string{}
 	logs := map[string]recordedLog{}
 	for _, path := range directedTranscriptPaths() {

@@ -1,5 +1,3 @@
-//go:build record
-
 package fsm
 
 import (
@@ -19,6 +17,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // The random logs that each feature level adds.
@@ -30,6 +29,7 @@ const (
 
 // TestRecordLogs writes the recording of each released feature level that has none.
 func TestRecordLogs(t *testing.T) {
+	tier.RequireByName(t)
 	newest := newestReleaseByLevel()
 	var logs []recordedLog
 	for level := uint32(store.FirstFeatureLevel); level <= uint32(len(newest)); level++ {

@@ -21021,7 +21021,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 17
+                  semantics: 18
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -21151,7 +21151,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 17
+                semantics: 18
                 waits_for: null
                 way_back_closes: null
         "400":
@@ -37204,7 +37204,7 @@ paths:
                   - views.write
                   - webhooks.read
                   - webhooks.write
-                semantics: 17
+                semantics: 18
                 access_version: f122518b0014553a
         "400":
           $ref: '#/components/responses/Invalid'

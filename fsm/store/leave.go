@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/rondohq/rondo/rotation"
 	"github.com/rondohq/rondo/fsm/unicode17"
+	"github.com/rondohq/rondo/rotation"
 )
 
 // Limits of leave calendars.

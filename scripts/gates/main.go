@@ -43,7 +43,7 @@ func run(record, verbose bool, patterns []string) error {
 	}
 	// Without a package argument, go test also prints the output of a test that passes. It vets the files with the tag
 	// gates, which scripts/lint leaves out.
-	test := exec.Command("go", "test", "-overlay", overlay, "-tags=gates,record", "-vet=all", fmt.Sprint("-v=", verbose), "-run", tests)
+	test := exec.Command("go", "test", "-overlay", overlay, "-tags=gates", "-vet=all", fmt.Sprint("-v=", verbose), "-run", tests)
 	test.Dir = "fsm"
 	test.Env = append(os.Environ(), "RONDO_TEST_GATES="+string(list))
 	test.Stdout = os.Stdout

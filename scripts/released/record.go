@@ -1,9 +1,6 @@
-//go:build record
-
 package released
 
-// BuildForRecording is Build for any release. It exists only with the build tag record, so a test
-// that calls it does not compile.
+// BuildForRecording is Build for any release. Only the tools that record a release may call it.
 func BuildForRecording(clone string, r Release) (string, error) { return buildCached(clone, r) }
 
 // CheckOut extracts the sources of any release into an existing directory.

@@ -71,9 +71,6 @@ func declaredTests(sources fs.FS, file string) (names []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if strings.HasPrefix(string(source), "//go:build record\n") { // tools for making a release
-		return nil, nil
-	}
 	if strings.HasPrefix(string(source), "//go:build gates\n") { // scripts/gates runs it, as one step
 		return nil, nil
 	}

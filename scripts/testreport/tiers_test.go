@@ -40,7 +40,7 @@ func TestATestInNoTierFails(t *testing.T) {
 	err := r.failUnreportedTests(fstest.MapFS{
 		"fsm/a_test.go": {Data: []byte("package fsm; func TestA(); func TestB(); func TestMain()")},
 		"fsm/b_test.go": {Data: []byte("//go:build nightly\npackage fsm; func TestHidden()")},
-		"fsm/c_test.go": {Data: []byte("//go:build record\npackage fsm; func TestRecord()")},
+		"fsm/c_test.go": {Data: []byte("//go:build gates\npackage fsm; func TestGates()")},
 	}, &out)
 	if err != nil || r.counts[resultFailed] != 1 || !strings.Contains(out.String(), "fsm/b_test.go: TestHidden belongs to no tier") {
 		t.Errorf("%d failures (%v):\n%s", r.counts[resultFailed], err, out.String())

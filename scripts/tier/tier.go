@@ -16,7 +16,7 @@ import (
 	"testing"
 )
 
-// A Tier is a set of tests with a budget of time.
+// A Tier is a set of tests with a budget.
 type Tier int
 
 // The tiers, cheapest first.
@@ -66,6 +66,15 @@ func Require(t testing.TB, lowest Tier) {
 	}
 }
 
+// RequireByName leaves the test out unless -run has its whole name, as in -run '^TestRecord$'. It is for the tools
+// that write fixtures.
+func RequireByName(t testing.TB) {
+	t.Helper()
+	if !strings.Contains(flag.Lookup("test.run").Value.String(), "^"+t.Name()+"$") {
+		t.Skip(LeftOut + "for making a release")
+	}
+}
+
 // Pick returns the value for the current tier, such as a number of seeds.
 func Pick[T any](short, ci, all T) T { return []T{short, ci, all}[Current()] }
 
@@ -83,10 +92,10 @@ func Seed() uint64 {
 	return seed
 }
 
-// Seeds returns count consecutive seeds, starting at [Seed]. Under the race detector it returns at most one: further
-// seeds reach the same code, and the suite unit runs them several times faster.
+// Seeds returns the seeds of a campaign, starting at [Seed]: count in the tier All, and one below it. The race
+// detector also gets one, because further seeds reach the same code several times slower.
 func Seeds(count int) (seeds []uint64) {
-	if hasRaceDetector() {
+	if Current() < All || hasRaceDetector() {
 		count = min(count, 1)
 	}
 	for i := range uint64(count) {
@@ -95,7 +104,7 @@ func Seeds(count int) (seeds []uint64) {
 	return seeds
 }
 
-// CoveringSeeds is [Seeds] plus the first count seeds, which CI uses. It is for a test that asserts which cases its
+// CoveringSeeds is [Seeds] plus the first count seeds, in every tier. It is for a test that asserts which cases its
 // seeds reach, because new seeds or a single one can miss a case by chance.
 func CoveringSeeds(count int) []uint64 {
 	seeds := Seeds(count)

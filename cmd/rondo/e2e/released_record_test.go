@@ -1,5 +1,3 @@
-//go:build record
-
 package e2e
 
 import (
@@ -21,11 +19,13 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestRecord is a tool, not a test: it writes the files that a release lacks in testdata/released,
 // with the release's own binary. It never replaces a recording. See scripts/README.md.
 func TestRecord(t *testing.T) {
+	tier.RequireByName(t)
 	for _, r := range released.Releases {
 		lacks := func(suffix string) bool {
 			_, err := os.Stat(releasedFile(r, suffix))
