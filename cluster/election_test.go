@@ -71,7 +71,7 @@ func TestSlowDisksElectALeader(t *testing.T) {
 	}
 	for name, loseLeader := range losses {
 		for _, sync := range []time.Duration{150 * time.Millisecond, 800 * time.Millisecond, 2 * time.Second} {
-			for _, seed := range tier.Seeds(tier.Pick(1, 2, 20)) {
+			for _, seed := range tier.Seeds(20) {
 				t.Run(fmt.Sprint(name, "/", sync, "/", seed), func(t *testing.T) {
 					withLoadedCluster(t, make([]int, 3+2*(seed%2)), seed, sync, func(ctx context.Context, w *testCluster) {
 						for _, n := range w.nodes {

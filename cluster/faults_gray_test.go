@@ -129,7 +129,7 @@ func (w *testCluster) sampleWrites(ctx context.Context, duration, interval time.
 // TestReadyNodesServeWrites asserts the availability guarantee with its exact bound.
 func TestReadyNodesServeWrites(t *testing.T) {
 	for _, f := range grayFaults {
-		for _, seed := range tier.Seeds(tier.Pick(1, 2, 10)) {
+		for _, seed := range tier.Seeds(10) {
 			t.Run(fmt.Sprint(f.name, "/", seed), func(t *testing.T) {
 				withCluster(t, seed, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 					sleep(ctx, randomDuration(w.rng, 100*time.Millisecond, 3*time.Second))

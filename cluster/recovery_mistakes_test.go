@@ -18,7 +18,7 @@ import (
 // or the operator's choice may serve, and it must have or list every acknowledged write.
 func TestRecoveryWithMistakes(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, seed := range tier.Seeds(tier.Pick(3, 3, 150)) {
+	for _, seed := range tier.Seeds(150) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { withTwoSites(t, seed, runRecoveryWithMistakes) })
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-var orderSeeds = flag.Uint64("order-seeds", 40, "how many seeds TestQueueOrderHolds runs")
+var orderSeeds = flag.Int("order-seeds", 40, "how many seeds TestQueueOrderHolds runs")
 
 // A queueOrderModel applies random commands, and derives the queue order independently from the events.
 type queueOrderModel struct {
@@ -36,9 +36,7 @@ func TestQueueOrderHolds(t *testing.T) {
 	tier.Require(t, tier.CI)
 	met := map[string]int{}
 	seeds := []uint64{96, 535} // a reservation behind an obsolete one; an account's owner who has a drain allowance left
-	for seed := range *orderSeeds {
-		seeds = append(seeds, tier.Seed()+seed)
-	}
+	seeds = append(seeds, tier.Seeds(*orderSeeds)...)
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := &queueOrderModel{harness: newHarnessAt(t, feature.StrictQueueOrder.Level()-uint32(store.BoolToBit(seed%3 == 0))), Rand: rand.New(rand.NewPCG(seed, 1)),

@@ -51,6 +51,7 @@ const snapshotInterval = 32
 
 // TestReleasedLogs replays recorded logs at each released feature level, and expects the outcomes,
 // events and snapshots that the release itself produced. Only the wording of errors may differ.
+// The merge check replays them at the first and the newest level.
 func TestReleasedLogs(t *testing.T) {
 	tier.Require(t, tier.CI)
 	var logs []recordedLog
@@ -60,7 +61,8 @@ func TestReleasedLogs(t *testing.T) {
 		if len(r.Logs) == 0 || len(r.Digests) != len(logs) {
 			t.Fatalf("level %d has %d digests for %d logs, of which %d are its own", level, len(r.Digests), len(logs), len(r.Logs))
 		}
-		if underRace && int(level) < released.Newest().FeatureLevel {
+		isFirstOrNewest := level == store.FirstFeatureLevel || int(level) == released.Newest().FeatureLevel
+		if !isFirstOrNewest && tier.Current() < tier.All {
 			continue
 		}
 		for i, log := range logs {

@@ -30,13 +30,25 @@ func TestTierFromSettings(t *testing.T) {
 }
 
 func TestSeeds(t *testing.T) {
-	for first, want := range map[string][]uint64{"": {0, 1}, "700": {700, 701}} {
-		t.Setenv("RONDO_TEST_SEED", first)
+	if testing.Short() {
+		t.Skip(LeftOut + "with -short, which overrides the tier")
+	}
+	for _, c := range []struct {
+		tier, first string
+		want        []uint64
+	}{
+		{"all", "", []uint64{0, 1}},
+		{"all", "700", []uint64{700, 701}},
+		{"ci", "", []uint64{0}},
+		{"short", "700", []uint64{700}},
+	} {
+		t.Setenv("RONDO_TEST_TIER", c.tier)
+		t.Setenv("RONDO_TEST_SEED", c.first)
 		if hasRaceDetector() {
-			want = want[:1]
+			c.want = c.want[:1]
 		}
-		if got := Seeds(2); !slices.Equal(got, want) {
-			t.Errorf("from %q: got %v, want %v", first, got, want)
+		if got := Seeds(2); !slices.Equal(got, c.want) {
+			t.Errorf("tier %s from %q: got %v, want %v", c.tier, c.first, got, c.want)
 		}
 	}
 }

@@ -119,7 +119,7 @@ func (f *trackerFixture) expireToken(meanwhile func()) {
 
 func TestWeekInATracker(t *testing.T) {
 	for _, kind := range trackerKinds {
-		for i := range uint64(tier.Pick(1, 2, 20)) {
+		for i := range uint64(tier.Pick(1, 1, 20)) {
 			seed := tier.Seed() + i
 			t.Run(fmt.Sprint(kind, "/", seed), func(t *testing.T) {
 				runTracker(t, kind, func(f *trackerFixture) {

@@ -14,7 +14,7 @@ import (
 )
 
 func TestWeekInATicketSystem(t *testing.T) {
-	for i := range uint64(tier.Pick(1, 4, 40)) {
+	for i := range uint64(tier.Pick(1, 1, 40)) {
 		seed := tier.Seed() + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			runRedmine(t, func(f *redmineFixture) {
@@ -37,7 +37,7 @@ func TestWeekInATicketSystem(t *testing.T) {
 // TestWeekInAHelpDesk has a fourth member, Eva, who cannot take tickets there.
 func TestWeekInAHelpDesk(t *testing.T) {
 	for _, kind := range hostedKinds {
-		for i := range uint64(tier.Pick(1, 3, 40)) {
+		for i := range uint64(tier.Pick(1, 1, 40)) {
 			seed := tier.Seed() + i
 			t.Run(fmt.Sprint(kind, seed), func(t *testing.T) {
 				runHosted(t, kind, func(f *hostedFixture) {

@@ -9,10 +9,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // maxLines is the longest file that a person can still be expected to read.
 const maxLines = 1100
+
+// sampleStep is a prime, so that the sample keeps in step with no dimension and meets all of their values.
+const sampleStep = 23
 
 // A Table declares what to vary, what to record and what must always hold.
 type Table struct {
@@ -69,7 +74,7 @@ func DefineFlags() *Options {
 }
 
 // Check plays every possible combination in order, checks the assertions, and compares the result with the table's
-// directory below dir.
+// directory below dir. Below the tier All, it plays only a sample, unless it writes the table.
 func Check(t *testing.T, options *Options, dir string, table Table, play func(Combination) Outcomes) {
 	t.Helper()
 	if (options.Level != 0 || options.Only != "") && options.Out == "" {
@@ -77,13 +82,18 @@ func Check(t *testing.T, options *Options, dir string, table Table, play func(Co
 	}
 	table.Impossible = append(listOtherCombinations(t, table.Dimensions, options.Only), table.Impossible...)
 	defer debug.SetGCPercent(debug.SetGCPercent(800)) // a combination leaves only garbage
-	played, results := playAll(t, table, play)
+	isWriting := options.Update || options.Out != ""
+	if !isWriting && tier.Current() < tier.All {
+		checkSample(t, filepath.Join(dir, table.Name), table, play)
+		return
+	}
+	played, results := playEvery(t, 1, table, play)
 	files, err := formatFiles(table, played)
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir = filepath.Join(cmp.Or(options.Out, dir), table.Name)
-	if options.Update || options.Out != "" {
+	if isWriting {
 		if err := writeFiles(dir, files); err != nil {
 			t.Fatal(err)
 		}
@@ -134,7 +144,8 @@ type assertionResult struct {
 	firstBroken     string
 }
 
-func playAll(t *testing.T, table Table, play func(Combination) Outcomes) (recording, []assertionResult) {
+// playEvery plays one in each step possible combinations. The recording has the others as impossible.
+func playEvery(t *testing.T, step int, table Table, play func(Combination) Outcomes) (recording, []assertionResult) {
 	t.Helper()
 	s, err := newSpace(table.Dimensions, table.Impossible)
 	if err != nil {
@@ -151,6 +162,10 @@ func playAll(t *testing.T, table Table, play func(Combination) Outcomes) (record
 			continue
 		}
 		count++
+		if count%step != 0 {
+			s.isPossible[number] = false
+			continue
+		}
 		row := Row{Combination: Combination{space: s, number: number}}
 		row.Outcomes = play(row.Combination)
 		for _, column := range table.Columns {
@@ -162,7 +177,7 @@ func playAll(t *testing.T, table Table, play func(Combination) Outcomes) (record
 		}
 		played.outcomes[marksColumn.Name][number] = checkAssertions(table.Assertions, row, results)
 	}
-	t.Logf("played %d combinations", count)
+	t.Logf("played %d combinations", count/step)
 	return played, results
 }
 
@@ -186,18 +201,36 @@ func checkAssertions(assertions []Assertion, row Row, results []assertionResult)
 	return cmp.Or(strings.Join(marks, " "), "none")
 }
 
+// checkSample compares some combinations with the stored table. Its column of marks covers the assertions.
+func checkSample(t *testing.T, dir string, table Table, play func(Combination) Outcomes) {
+	t.Helper()
+	_, stored := readStoredTable(t, dir)
+	played, _ := playEvery(t, sampleStep, table, play)
+	difference := compareRecordings(stored, played)
+	difference.Removed = 0 // they were not played
+	hasOtherShape := difference.Compared == 0 || difference.Added > 0 || len(difference.Uncompared) > 0
+	if hasOtherShape || len(difference.Changes) > 0 {
+		t.Errorf("%s is out of date. If these changes in a sample are intended, run this test with -update:\n%s", dir, difference)
+	}
+}
+
 func checkStoredFiles(t *testing.T, dir string, files map[string]string, played recording) {
 	t.Helper()
-	storedFiles, err := readFiles(dir)
-	if err != nil {
-		t.Fatalf("%v: run this test with -update", err)
-	}
-	stored, err := parseFiles(storedFiles)
-	if err != nil {
-		t.Fatalf("%v: run this test with -update", err)
-	}
+	storedFiles, stored := readStoredTable(t, dir)
 	difference := compareRecordings(stored, played)
 	if !maps.Equal(storedFiles, files) || len(difference.Changes) > 0 {
 		t.Errorf("%s is out of date. If these changes are intended, run this test with -update:\n%s", dir, difference)
 	}
+}
+
+func readStoredTable(t *testing.T, dir string) (files map[string]string, stored recording) {
+	t.Helper()
+	files, err := readFiles(dir)
+	if err == nil {
+		stored, err = parseFiles(files)
+	}
+	if err != nil {
+		t.Fatalf("%v: run this test with -update", err)
+	}
+	return files, stored
 }

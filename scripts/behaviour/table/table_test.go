@@ -34,7 +34,7 @@ func playExample(c Combination) Outcomes {
 }
 
 func TestRowsNameOnlyTheDimensionsThatMatter(t *testing.T) {
-	played, _ := playAll(t, exampleTable(), playExample)
+	played, _ := playEvery(t, 1, exampleTable(), playExample)
 	files, err := formatFiles(exampleTable(), played)
 	if err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func TestFilesDetermineEveryOutcome(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		table := exampleTable()
 		table.Columns[0].SplitBy = []string{"deputy", "absence"}[:seed%3]
-		played, _ := playAll(t, table, func(c Combination) Outcomes {
+		played, _ := playEvery(t, 1, table, func(c Combination) Outcomes {
 			if random.IntN(4) == 0 {
 				return Outcomes{"assignee": fmt.Sprint("agent ", random.IntN(3))}
 			}
@@ -72,10 +72,10 @@ func TestFilesDetermineEveryOutcome(t *testing.T) {
 }
 
 func TestComparisonGroupsChangesAndCountsNewCombinations(t *testing.T) {
-	older, _ := playAll(t, exampleTable(), playExample)
+	older, _ := playEvery(t, 1, exampleTable(), playExample)
 	table := exampleTable()
 	table.Dimensions = slices.Insert(table.Dimensions, 0, Dimension{Name: "bot", Values: []string{"no", "yes"}})
-	newer, _ := playAll(t, table, func(c Combination) Outcomes {
+	newer, _ := playEvery(t, 1, table, func(c Combination) Outcomes {
 		if c.Is("absence=break request=message") {
 			return Outcomes{"assignee": "ana"}
 		}
@@ -96,7 +96,7 @@ func TestBrokenAssertionMarksItsRows(t *testing.T) {
 		AppliesTo: func(r Row) bool { return r.Is("absence=break") },
 		Holds:     func(r Row) bool { return r.Outcomes["assignee"] == "ana" },
 	}}
-	played, results := playAll(t, table, playExample)
+	played, results := playEvery(t, 1, table, playExample)
 	if results[0].broken != 8 {
 		t.Errorf("%d combinations break the assertion, want 8", results[0].broken)
 	}

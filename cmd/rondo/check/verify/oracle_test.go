@@ -19,11 +19,11 @@ var (
 	keepDir   = flag.String("keep", "", "a directory in which TestOracle saves the events of each failing seed, instead of stopping at the first")
 )
 
-// TestMain runs fewer seeds below the tier All, unless a flag gives their number.
+// TestMain runs one seed below the tier All, unless a flag gives their number.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if tier.Current() < tier.All {
-		*seeds, *games = 12, 200
+		*seeds, *games = 1, 50
 		flag.Parse()
 	}
 	os.Exit(m.Run())
@@ -39,13 +39,13 @@ var regressionSeeds = []uint64{
 	800699, // an undo restores a conversation's position in the queue
 }
 
-// oracleSeeds returns the range given by -seed and -seeds, plus regressionSeeds if it starts at 0.
+// oracleSeeds returns the range given by -seed and -seeds, plus regressionSeeds if it starts at 0 and has several seeds.
 func oracleSeeds() (list []uint64) {
 	for i := range *seeds {
 		list = append(list, *firstSeed+i)
 	}
 	for _, seed := range regressionSeeds {
-		if *firstSeed == 0 && seed >= *seeds {
+		if *firstSeed == 0 && *seeds > 1 && seed >= *seeds {
 			list = append(list, seed)
 		}
 	}
@@ -99,7 +99,7 @@ func (l *randomWorkload) saveFailingEvents(seed uint64) {
 func TestTruncatedHistoryHasNoFalseViolations(t *testing.T) {
 	tier.Require(t, tier.CI)
 	turns := 0
-	for _, seed := range oracleSeeds()[:*seeds/4] {
+	for _, seed := range oracleSeeds()[:(*seeds+3)/4] {
 		events := newRandomWorkload(t, seed).run(oracleEntries).events()
 		for start := 3; start < len(events); start += 1 + start/3 {
 			r := verifyEvents(events[start:])

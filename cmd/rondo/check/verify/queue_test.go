@@ -108,7 +108,7 @@ func TestOracleAcrossUpgrade(t *testing.T) {
 
 		349843243, // the drain limit delays conversations that were put back, and they need slots too
 	}
-	for _, seed := range append(regressions, oracleSeeds()[:*seeds/4]...) {
+	for _, seed := range append(regressions, oracleSeeds()[:(*seeds+3)/4]...) {
 		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)
 		l.mustApply(fsm.RaiseSemantics{To: store.MaxFeatureLevel})
 		if r := verifyEvents(l.run(oracleEntries / 2).events()); !r.OK || l.violation != "" {

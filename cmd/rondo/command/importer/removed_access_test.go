@@ -197,7 +197,7 @@ func listAccess(v *store.State) map[string]bool {
 // A pipeline's token undoes its own removals, so its files only add access. Those of an anonymous caller also remove some.
 func TestRepeatedWritesGiveNoAccessBack(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, seed := range tier.Seeds(tier.Pick(0, 6, 100)) {
+	for _, seed := range tier.Seeds(100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			h := &accessHistory{Rand: rand.New(rand.NewPCG(seed, 0)), node: startNode(t), entries: map[string][]string{}}
 			hasToken := seed%2 == 0

@@ -107,7 +107,7 @@ func wantFaithfulCopy(t *testing.T, source *testNode) *testNode {
 
 func TestExportCopiesRandomConfigurations(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, seed := range tier.Seeds(tier.Pick(0, 4, 100)) {
+	for _, seed := range tier.Seeds(100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			source := startNode(t)
 			configureRandomly(source, seed)

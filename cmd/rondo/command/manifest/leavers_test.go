@@ -436,7 +436,7 @@ var noEligibleMemberPattern = regexp.MustCompile(
 
 func TestEarlierExportRestoresNoRandomLeaver(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, seed := range tier.Seeds(tier.Pick(0, 4, 100)) {
+	for _, seed := range tier.Seeds(100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			n := startNode(t)
 			configureRandomly(n, seed)

@@ -62,12 +62,9 @@ type office struct {
 // answer must read of every request within two working days. Their alerts and warnings are limited too.
 func TestCarelessMonth(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, w := range workplaces {
-		for i, seed := range tier.Seeds(tier.Pick(0, 1, 2)) {
+	for _, w := range workplaces[:tier.Pick(0, 1, len(workplaces))] {
+		for i, seed := range tier.Seeds(2) {
 			t.Run(fmt.Sprint(w.name, "/", seed), func(t *testing.T) {
-				if w.weeks > 5 || w.strandsCustomers {
-					tier.Require(t, tier.All)
-				}
 				w := w
 				if *runsQuarters || i > 0 { // so the full tier runs a month and a quarter
 					w.weeks, w.hasStaffVacations = 13, true

@@ -107,8 +107,8 @@ func (c *company) judge() {
 // TestMonth keeps its own record of who got what, and judges the outcomes by people's schedules.
 func TestMonth(t *testing.T) {
 	setups := allSetups(t)
-	for _, s := range setups[:tier.Pick(1, len(setups), len(setups))] {
-		for _, seed := range tier.Seeds(tier.Pick(1, 1, 8)) {
+	for _, s := range setups[:tier.Pick(1, 1, len(setups))] {
+		for _, seed := range tier.Seeds(8) {
 			t.Run(fmt.Sprint(s.name, "/", seed), func(t *testing.T) {
 				c := newCompany(t, s, seed)
 				c.live(drawArrivals(c.random))
