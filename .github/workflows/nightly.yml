@@ -9,14 +9,27 @@ permissions:
   contents: read
 
 jobs:
-  long-suites:
+  list-parts:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "parts=$(scripts/test --all --list | jq --raw-input . | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
+
+  release-check:
+    needs: list-parts
     strategy:
       fail-fast: false
       matrix:
-        suite: [unit, race, simulation, process, browser, packages, chaos, process-race, seeds, dates, faults, fuzz]
+        part: ${{ fromJSON(needs.list-parts.outputs.parts) }}
     uses: ./.github/workflows/test.yml
     with:
-      suite: ${{ matrix.suite }}
+      part: ${{ matrix.part }}
 
   govulncheck:
     runs-on: ubuntu-latest

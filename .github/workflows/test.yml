@@ -3,8 +3,8 @@ name: Test
 on:
   workflow_call:
     inputs:
-      suite:
-        description: A suite to run at full length. Without one, the merge check runs.
+      part:
+        description: A part of the release check. Without one, the merge check runs.
         type: string
         default: ""
 
@@ -14,7 +14,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 100
     container:
       image: golang:1.27-bookworm # .ci/run needs Debian and root
       options: --privileged --init --volume /tmp # the tests create namespaces, and FUSE and overlay mounts
@@ -37,7 +37,7 @@ jobs:
             ~/.cache/rondo/released
           # The cache is saved once per key, so it holds mainly tools, dependencies and released binaries.
           key: go-${{ hashFiles('go.sum', 'scripts/env', 'scripts/lint', 'scripts/released/releases.go') }}
-      - run: .ci/run ${SUITE:+--all "$SUITE"}
+      - run: .ci/run ${PART:+--all "$PART"}
         shell: bash
         env:
-          SUITE: ${{ inputs.suite }}
+          PART: ${{ inputs.part }}

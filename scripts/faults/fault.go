@@ -17,6 +17,7 @@ type fault struct {
 	guarantees   []string // the guarantees of httpapi/manual/guarantees.md that the fault breaks, if any
 	test         []string // package, pattern, arguments
 	reports      string   // text that the failure must contain, if one particular check must catch the fault
+	inMergeCheck bool     // the test must catch the fault in the tier CI
 	file         string   // relative to the repository root
 	search       string   // whole lines that occur exactly once in file
 	replace      string
@@ -45,10 +46,15 @@ func parseFaults(text string) (faults []fault, err error) {
 				f.test = strings.Fields(value)
 			case "reports":
 				f.reports = value
+			case "tier":
+				if value != "ci" {
+					return nil, fmt.Errorf("fault %q: the tier is %q: write ci, or leave the line out", name, value)
+				}
+				f.inMergeCheck = true
 			case "file":
 				f.file = value
 			default:
-				return nil, fmt.Errorf("fault %q: unknown key %q: use breaks, guarantee, test, reports or file", name, key)
+				return nil, fmt.Errorf("fault %q: unknown key %q: use breaks, guarantee, test, tier, reports or file", name, key)
 			}
 		}
 		if f.breaks == "" || f.file == "" || len(f.test) < 2 {

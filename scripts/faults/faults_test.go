@@ -35,24 +35,27 @@ func TestEveryFaultStillApplies(t *testing.T) {
 	}
 }
 
-func TestThirdsSelectEveryFaultOnce(t *testing.T) {
-	all, err := parseFaults(faultsText)
-	if err != nil {
-		t.Fatal(err)
+func TestSelectFaults(t *testing.T) {
+	all := []fault{
+		{name: "lost write", test: []string{"./cluster"}, inMergeCheck: true},
+		{name: "lost turn", test: []string{"./fsm"}},
+		{name: "stale read", test: []string{"./cluster/wire"}},
 	}
-	selections := map[string]int{}
-	for third := 1; third <= 3; third++ {
-		selected, err := selectFaults(all, third, nil)
-		if err != nil {
-			t.Fatal(err)
+	for _, c := range []struct {
+		wanted selection
+		want   string
+	}{
+		{selection{}, "lost write, lost turn, stale read"},
+		{selection{words: []string{"lost"}}, "lost write, lost turn"},
+		{selection{packages: []string{"./cluster", "./httpapi"}}, "lost write"},
+		{selection{onlyInMergeCheck: true}, "lost write"},
+	} {
+		var names []string
+		for _, f := range selectFaults(all, c.wanted) {
+			names = append(names, f.name)
 		}
-		for _, f := range selected {
-			selections[f.name]++
-		}
-	}
-	for _, f := range all {
-		if selections[f.name] != 1 {
-			t.Errorf("fault %q is in %d thirds, want 1", f.name, selections[f.name])
+		if got := strings.Join(names, ", "); got != c.want {
+			t.Errorf("%+v: got %q, want %q", c.wanted, got, c.want)
 		}
 	}
 }
@@ -115,12 +118,15 @@ func TestEveryGuaranteeHasAFault(t *testing.T) {
 				t.Errorf("fault %q names the guarantee %q, which is not in httpapi/manual/guarantees.md", f.name, name)
 				continue
 			}
-			covered[name] = true
+			covered[name] = covered[name] || f.inMergeCheck
+		}
+		if f.inMergeCheck && len(f.test) > 2 {
+			t.Errorf("fault %q has the tier ci, but the merge check does not pass %q to its test", f.name, f.test[2:])
 		}
 	}
 	for name, has := range covered {
 		if !has {
-			t.Errorf("no fault breaks the guarantee %q: add one to scripts/faults/faults.txt", name)
+			t.Errorf(`the merge check catches no fault that breaks %q: add one with "tier: ci" to scripts/faults/faults.txt`, name)
 		}
 	}
 }

@@ -7,30 +7,43 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
+
+// A selection narrows the faults. Its zero value selects all.
+type selection struct {
+	words            []string // a fault's name must contain one
+	packages         []string // a fault's test must be in one
+	onlyInMergeCheck bool
+}
 
 func main() {
 	listOnly := flag.Bool("list", false, "print the faults and run nothing")
 	alone := flag.Bool("alone", false, "plant only the selected faults, which compiles less")
-	third := flag.Int("third", 0, "run only this third of the faults: 1, 2 or 3")
+	onlyInMergeCheck := flag.Bool("ci", false, "run only the faults that the merge check must catch")
+	packages := flag.String("packages", "", "run only the faults whose tests are in these packages, separated by spaces")
 	flag.Parse()
-	if err := run(*listOnly, *alone, *third, flag.Args()); err != nil {
+	wanted := selection{words: flag.Args(), packages: strings.Fields(*packages), onlyInMergeCheck: *onlyInMergeCheck}
+	if err := run(*listOnly, *alone, wanted); err != nil {
 		fmt.Fprintln(os.Stderr, "faults:", err)
 		os.Exit(1)
 	}
 }
 
-func run(listOnly, alone bool, third int, words []string) error {
+func run(listOnly, alone bool, wanted selection) error {
 	all, err := parseFaults(faultsText)
 	if err != nil {
 		return err
 	}
-	faults, err := selectFaults(all, third, words)
-	if err != nil {
-		return err
+	faults := selectFaults(all, wanted)
+	if len(faults) == 0 && len(wanted.words) > 0 {
+		return fmt.Errorf("no fault matches %q: see -list", wanted.words)
 	}
 	if listOnly {
 		for _, f := range faults {
@@ -63,17 +76,7 @@ func run(listOnly, alone bool, third int, words []string) error {
 	if err := linkTests(dir, overlay, faults); err != nil {
 		return err
 	}
-	for _, f := range faults {
-		began := time.Now()
-		verdict, err := f.runTest(dir, overlay)
-		took := time.Since(began).Round(time.Second)
-		if err != nil {
-			missed++
-			fmt.Printf("NOT CAUGHT  %-45s %v, after %s\n", f.name, err, took)
-			continue
-		}
-		fmt.Printf("caught      %-45s %s, in %s\n", f.name, verdict, took)
-	}
+	missed = runTests(dir, overlay, faults)
 	if missed > 0 {
 		return fmt.Errorf("%d of %d faults were not caught; the files that the tests saved are in %s", missed, len(faults), dir)
 	}
@@ -81,22 +84,16 @@ func run(listOnly, alone bool, third int, words []string) error {
 	return nil
 }
 
-// selectFaults returns the faults of a third whose names contain one of the words. Third 0 and no words select all.
-func selectFaults(all []fault, third int, words []string) (selected []fault, err error) {
-	if third < 0 || third > 3 {
-		return nil, fmt.Errorf("-third is %d: use 1, 2 or 3", third)
-	}
-	for i, f := range all {
-		isInThird := third == 0 || i%3 == third-1
-		isNamed := len(words) == 0 || slices.ContainsFunc(words, func(word string) bool { return strings.Contains(f.name, word) })
-		if isInThird && isNamed {
+func selectFaults(all []fault, wanted selection) (selected []fault) {
+	for _, f := range all {
+		isNamed := len(wanted.words) == 0 || slices.ContainsFunc(wanted.words, func(word string) bool { return strings.Contains(f.name, word) })
+		isInPackages := len(wanted.packages) == 0 || slices.Contains(wanted.packages, f.test[0])
+		isInTier := f.inMergeCheck || !wanted.onlyInMergeCheck
+		if isNamed && isInPackages && isInTier {
 			selected = append(selected, f)
 		}
 	}
-	if len(selected) == 0 {
-		return nil, fmt.Errorf("no fault matches %q: see -list", words)
-	}
-	return selected, nil
+	return selected
 }
 
 // plantFaults writes the sources with the faults to dir, and returns the file to pass to go test -overlay.
@@ -131,15 +128,46 @@ func linkTests(dir, overlay string, faults []fault) error {
 
 func (f fault) testBinary(dir string) string { return filepath.Join(dir, "tests", f.test[0]+".test") }
 
+// runTests runs one fault's test on each CPU, and prints the verdicts.
+func runTests(dir, overlay string, faults []fault) (missed int) {
+	var misses atomic.Int64
+	var running errgroup.Group
+	running.SetLimit(runtime.GOMAXPROCS(0))
+	for _, f := range faults {
+		running.Go(func() error {
+			began := time.Now()
+			tier, verdict, err := f.runLowestCatchingTier(dir, overlay)
+			took := time.Since(began).Round(time.Second)
+			if err != nil {
+				misses.Add(1)
+				fmt.Printf("NOT CAUGHT --%-4s %-45s %v, after %s\n", tier, f.name, err, took)
+			} else {
+				fmt.Printf("caught by  --%-4s %-45s %s, in %s\n", tier, f.name, verdict, took)
+			}
+			return nil
+		})
+	}
+	_ = running.Wait() // no function returns an error
+	return int(misses.Load())
+}
+
+func (f fault) runLowestCatchingTier(dir, overlay string) (tier, verdict string, err error) {
+	verdict, err = f.runTest(dir, overlay, "ci")
+	if err == nil || f.inMergeCheck {
+		return "ci", verdict, err
+	}
+	verdict, err = f.runTest(dir, overlay, "all")
+	return "all", verdict, err
+}
+
 // runTest runs the fault's test with the fault switched on, and describes the failure. The test
 // saves its artefacts in dir.
-func (f fault) runTest(dir, overlay string) (verdict string, err error) {
+func (f fault) runTest(dir, overlay, tier string) (verdict string, err error) {
 	args := []string{"-test.cpu=1", "-test.failfast", "-test.timeout=10m", "-test.run", f.test[1]}
 	test := exec.Command(f.testBinary(dir), append(args, f.test[2:]...)...)
 	test.Dir = f.test[0]
 	test.Env = append(test.Environ(), "TMPDIR="+dir, faultVariable+"="+f.name)
-	// A test without arguments then runs as in CI, which shows that CI catches the fault.
-	test.Env = append(test.Env, "RONDO_TEST_TIER=ci", "RONDO_TEST_SEED=")
+	test.Env = append(test.Env, "RONDO_TEST_TIER="+tier, "RONDO_TEST_SEED=")
 	test.Env = append(test.Env, "RONDO_TEST_BINARY=", "RONDO_TEST_OVERLAY="+overlay) // process tests build their own binary
 	out, err := test.CombinedOutput()
 	verdict, err = classifyTestResult(string(out), err)

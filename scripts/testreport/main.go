@@ -50,5 +50,6 @@ func run(args []string, in io.Reader, out io.Writer) (ok bool, err error) {
 		}
 	}
 	r.printSlowest(out, *slowest)
+	r.printSuiteTimes(out)
 	return r.printSummary(out, *strict, *note), nil
 }

@@ -120,3 +120,18 @@ func (r *report) printSlowest(out io.Writer, n int) {
 		fmt.Fprintf(out, "%7.1fs %s\n", t.seconds, t.name)
 	}
 }
+
+// printSuiteTimes lists what each suite has cost. Suites overlap, so only their CPU times add up.
+func (r *report) printSuiteTimes(out io.Writer) {
+	if len(r.suites) == 0 {
+		return
+	}
+	fmt.Fprintf(out, "== %-22s %8s %8s\n", "suite", "CPU s", "wall s")
+	total := 0
+	for _, suite := range r.suites {
+		cpu := suite.UserSeconds + suite.SystemSeconds
+		total += cpu
+		fmt.Fprintf(out, "   %-22s %8d %8.0f\n", suite.Suite, cpu, suite.Elapsed)
+	}
+	fmt.Fprintf(out, "   %-22s %8d\n", "total", total)
+}

@@ -21,6 +21,8 @@ type testEvent struct {
 	Elapsed     float64 // seconds
 	FailedBuild string
 	Suite       string // added by scripts/suites, because two suites can test a package at the same time
+
+	UserSeconds, SystemSeconds int // of the action "suite", which scripts/suites adds when a suite ends
 }
 
 // A packageRun identifies the tests of one package in one suite.
@@ -64,7 +66,8 @@ type report struct {
 	skipped  []skippedTest
 	causes   []string // of the failed tests
 	timings  []testTiming
-	ran      bool // a package was seen
+	suites   []testEvent // that have ended
+	ran      bool        // a package was seen
 
 	// Every reported test, as "package name", with the reason why it was left out; "" if any suite ran it.
 	seen map[string]string
@@ -99,6 +102,11 @@ func (r *report) readEvents(in io.Reader, out io.Writer) error {
 func (r *report) handleEvent(e testEvent, out io.Writer) {
 	if e.Action == "build-output" {
 		r.builds[e.ImportPath] = append(r.builds[e.ImportPath], e.Output)
+		return
+	}
+	if e.Action == "suite" {
+		r.suites = append(r.suites, e)
+		fmt.Fprintf(out, "== %s has ended after %.0f s\n", e.Suite, e.Elapsed)
 		return
 	}
 	if e.Package == "" {

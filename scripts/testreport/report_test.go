@@ -206,3 +206,19 @@ func TestSuitesCanTestOnePackageAtOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestSummaryGivesEachSuitesCPUTime(t *testing.T) {
+	const events = `{"Action":"pass","Package":"a"}
+{"Suite":"lint","Action":"suite","Elapsed":9,"UserSeconds":14,"SystemSeconds":2}
+{"Suite":"race","Action":"suite","Elapsed":9000,"UserSeconds":8000,"SystemSeconds":1}
+`
+	var out strings.Builder
+	ok, err := run(nil, strings.NewReader(events), &out)
+	if !ok || err != nil {
+		t.Errorf("a slow suite fails the run: %v", err)
+	}
+	got := strings.Join(strings.Fields(out.String()), " ")
+	if want := "lint 16 9 race 8001 9000 total 8017 0 passed"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want it to contain %q", got, want)
+	}
+}

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// sampleCloneScript commits a small module with copies of the scripts that select tests.
+// sampleCloneScript commits a small module with a copy of the script that selects tests.
 const sampleCloneScript = `
 commit() {
 	mkdir -p "$(dirname "$1")"
@@ -18,7 +18,7 @@ commit() {
 }
 git init --quiet --initial-branch=main
 mkdir scripts
-cp "$SCRIPTS/changed" "$SCRIPTS/results" scripts
+cp "$SCRIPTS/changed" scripts
 echo "module github.com/rondohq/rondo" >go.mod
 commit rotation/ring.go
 `
@@ -57,56 +57,38 @@ func TestChangedIncludesCommittedWork(t *testing.T) {
 	}
 }
 
-// reusedSuitesScript saves results of --ci, calls change, and prints the suites that need not run again.
-const reusedSuitesScript = `
-tier=ci resume=true whole_tier=true release=false patterns=() have=1.26 GOFLAGS=''
-campaign_seed=1 day=1 chosen_seed='' chosen_day='' work=.git
-fail() { touch "$work/$1.failed"; save_result "$1"; }
-suites=(lint unit simulation process faults)
-. scripts/results
-for suite in "${suites[@]}"; do touch "$(result_file "$suite")"; done
-change
-. scripts/results
-for suite in "${suites[@]}"; do
-	if can_reuse_result "$suite"; then echo "$suite"; fi
-done
-`
+// runWithParts runs a shell script that has the functions of scripts/parts, and returns the words of its output.
+func runWithParts(t *testing.T, script string) string {
+	t.Helper()
+	return runInSampleClone(t, `. "$SCRIPTS/parts"; `+script)
+}
 
-func TestResultsSurviveOnlyUnrelatedChanges(t *testing.T) {
+func TestCoveringParts(t *testing.T) {
 	Require(t, CI)
-	for change, want := range map[string]string{
-		"true":                           "lint unit simulation process faults",
-		"commit scripts/README.md":       "simulation process faults",
-		"commit httpapi/manual/guide.md": "simulation faults",
-		"commit cluster/a_test.go":       "process",
-		"commit cmd/rondo/e2e/a_test.go": "simulation",
-		"commit fsm/a.go":                "",
-		"commit deploy/unknown.kind":     "",
-		"touch untracked":                "",
-		"have=1.27":                      "",
-		"resume=false":                   "",
-		"tier=all resume=false":          "lint",
-		"tier=all fail unit":             "lint simulation process faults",
-		"release=true":                   "lint unit simulation process",
+	for packages, want := range map[string]string{
+		"./scripts/faults ./scripts/tidy": "",
+		"./httpapi/console":               "unit-httpapi race browser regressions dates faults-api fuzz",
+		"./scripts/rehearse":              "race packages containers faults-api",
+		"./cmd/rondo/check/verify":        "unit-routing race regressions dates faults-routing fuzz",
+		"./cluster ./cmd/rondo": "unit-cluster unit-tools race simulation process chaos process-upgrades process-operations " +
+			"process-integrations process-race regressions seeds dates faults-cluster faults-api fuzz",
 	} {
-		got := runInSampleClone(t, "change() { "+change+"; }"+reusedSuitesScript)
-		if got != want {
-			t.Errorf("after %q: got %q, want %q", change, got, want)
+		if got := runWithParts(t, `printf '%s\n' `+packages+` | list_covering_parts`); got != want {
+			t.Errorf("%s: got %q, want %q", packages, got, want)
 		}
 	}
 }
 
-func TestContinueKeepsTheSeedAndDay(t *testing.T) {
+// TestEachPackageHasOnePartOfAFamily guards against planted bugs and tests that no part runs.
+func TestEachPackageHasOnePartOfAFamily(t *testing.T) {
 	Require(t, CI)
-	got := runInSampleClone(t, `
-tier=all patterns=() chosen_seed='' chosen_day=''
-. scripts/results
-for run in "false 1 10" "true 2 20" "false 3 30"; do
-	read -r resume campaign_seed day <<<"$run"
-	remember_campaign
-	echo "$campaign_seed/$day"
-done`)
-	if want := "1/10 1/10 3/30"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	const packages = "./cluster/wire ./cmd/rondo ./cmd/rondo/internal/month ./fsm ./httpapi ./rotation ./scripts/behaviour ./scripts/new"
+	for _, family := range []string{"unit", "faults"} {
+		got := runWithParts(t, `for part in $(list_suites all | grep ^`+family+`-); do
+			printf '%s\n' `+packages+` | filter_packages "$part"
+		done | LC_ALL=C sort`)
+		if got != packages {
+			t.Errorf("%s: got %q, want %q", family, got, packages)
+		}
 	}
 }
