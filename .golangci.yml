@@ -1,7 +1,5 @@
 # Used by scripts/lint. Checks that scripts/tidy and go vet already make are not repeated.
 version: "2"
-run:
-  build-tags: [openapi, record] # the tag gates would recompile every importer of fsm, so scripts/gates vets its own files
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck, unused
   enable:

@@ -182,7 +182,7 @@ func TestMovedToADeadMembersAddress(t *testing.T) {
 // TestDeadMembersNameResolvesToAnotherNode checks that two of five machines acknowledge no writes, even if
 // the name of one of the three stopped machines resolves to a running one.
 func TestDeadMembersNameResolvesToAnotherNode(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Hour)
 		defer cancel()

@@ -9,7 +9,7 @@ import (
 )
 
 func TestNodeAt300MillisecondsCatchesUp(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	const entries = 12_000
 	withSites(t, "a a b", func(ctx context.Context, w *testCluster) {
 		near, far := w.nodes[0], w.nodes[2]

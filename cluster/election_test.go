@@ -57,7 +57,7 @@ func (w *testCluster) transferTo(ctx context.Context, n *simNode) {
 
 // TestSlowDisksElectALeader asserts the bound of the availability guarantee.
 func TestSlowDisksElectALeader(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	losses := map[string]func(context.Context, *testCluster){
 		"crash":     func(_ context.Context, w *testCluster) { w.powerOff(w.nodes[0]) },
 		"isolation": func(_ context.Context, w *testCluster) { w.net.Isolate(w.nodes[0].name) },

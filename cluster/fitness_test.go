@@ -39,6 +39,7 @@ func TestFitterVoter(t *testing.T) {
 }
 
 func TestSharedOrBriefFaultsMoveNothing(t *testing.T) {
+	tier.Require(t, tier.All)
 	for name, inject := range map[string]func(ctx context.Context, w *testCluster, leader *simNode){
 		"one slow sync": func(_ context.Context, _ *testCluster, leader *simNode) { leader.disk.DelayNextWrite(5 * time.Second) },
 		"all disks are slow": func(_ context.Context, w *testCluster, _ *simNode) {

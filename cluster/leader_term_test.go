@@ -118,7 +118,7 @@ func countAssigned(n *simNode) (count int) {
 // the idempotency keys of the nodes' own commands expire within two minutes. Long timeouts make the simulated
 // hours cheap.
 func TestIdleClusterProposesNothing(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 24*time.Hour)
 		defer cancel()
@@ -156,7 +156,7 @@ func TestIdleClusterProposesNothing(t *testing.T) {
 // TestTermStartsWithLeadershipEntry checks that a leader writes nothing before its leadership entry, and that
 // its timestamps never decrease from then on.
 func TestTermStartsWithLeadershipEntry(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()

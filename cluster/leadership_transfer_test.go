@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // longestRequestDuring runs f under load through the given nodes and returns the highest latency. Each
@@ -46,6 +47,7 @@ func longestRequestDuring(ctx context.Context, t *testing.T, w *testCluster, thr
 // TestTransferBeforeAStop checks that clients do not notice a graceful stop, whereas a dead leader costs an
 // election.
 func TestTransferBeforeAStop(t *testing.T) {
+	tier.Require(t, tier.All)
 	withCluster(t, 61, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		handed := longestRequestDuring(ctx, t, w, w.nodesExcept(leader), func() {
 			if err := leader.group().Transfer(ctx); err != nil {

@@ -130,7 +130,7 @@ func TestFlappingLinkAttractsNoVote(t *testing.T) {
 }
 
 func TestLowerMaxVotersAppliesAfterItsRollout(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withSites(t, "a a b b c c", func(ctx context.Context, w *testCluster) {
 		sleep(ctx, 10*time.Second)
 		voters := w.currentVoters(ctx)

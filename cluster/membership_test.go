@@ -113,7 +113,7 @@ func (w *testCluster) awaitVoters(ctx context.Context, n *simNode, count int) {
 // TestGrowAndShrink resizes the cluster from 1 to 3, 5, 3 and 1 nodes under load through every member, and
 // removes the founding node on the way. No retried request may fail, be lost or be applied twice.
 func TestGrowAndShrink(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withGrowingCluster(t, 201, func(ctx context.Context, t *testing.T, w *testCluster) {
 		load := startBackgroundWriter(ctx, w)
 		w.startEmptyNode("n2")

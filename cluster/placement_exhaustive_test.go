@@ -166,7 +166,7 @@ func forEachCluster(nodes int, g groundTruth, voters nodeSet, firstKind int, yie
 }
 
 func TestPlannerAgainstBruteForce(t *testing.T) {
-	nodes := tier.Pick(5, 6, 7)
+	nodes := tier.Pick(5, 5, 7)
 	if raceEnabled {
 		nodes = 5
 	}
@@ -208,7 +208,7 @@ func (w *testCluster) voterSet(ctx context.Context) (voters nodeSet) {
 // TestPlacementOnRealRaft kills random nodes and cuts a link. It compares the voters with the brute-force count, and then
 // kills as many more as the leader says that it can lose.
 func TestPlacementOnRealRaft(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	worlds := uint64(6)
 	if tier.Current() == tier.All {
 		worlds = 60

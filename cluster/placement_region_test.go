@@ -94,7 +94,7 @@ func TestFailbackBacksOff(t *testing.T) {
 // TestLeaderReturnsToPreferredRegion partitions the leader's region so that another one leads. After healing,
 // leadership must return soon, in one transfer that no writer notices.
 func TestLeaderReturnsToPreferredRegion(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()

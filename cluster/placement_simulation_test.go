@@ -91,7 +91,7 @@ func TestSwitchoverFailsNoWrite(t *testing.T) {
 }
 
 func TestPatchingKeepsTheQuorumInThePrimarySite(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withSites(t, "a a a b b", func(ctx context.Context, w *testCluster) {
 		w.mustPropose(ctx, fsm.SetPrimarySite{Site: "a"})
 		for _, n := range w.nodes[:3] {
@@ -132,7 +132,7 @@ func TestPromotionCheckWaitsOnlyForADueVote(t *testing.T) {
 }
 
 func TestFlappingNodeStopsGettingItsVoteBack(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withSites(t, "a a a b", func(ctx context.Context, w *testCluster) {
 		w.mustPropose(ctx, fsm.SetPrimarySite{Site: "a"})
 		if _, err := w.nodes[0].group().Members.Transfer(ctx, "n1"); err != nil {

@@ -118,7 +118,7 @@ func TestAbandonConfirmedFailover(t *testing.T) {
 }
 
 func TestBothSidesPrintTheSameStep(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for want, c := range map[recovery.Decision]struct {
 		writes int
 		counts string

@@ -17,7 +17,7 @@ import (
 // Afterwards the operator either follows all printed advice, or may overrule the result. In the end, only the cluster in use
 // or the operator's choice may serve, and it must have or list every acknowledged write.
 func TestRecoveryWithMistakes(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, seed := range tier.Seeds(150) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { withTwoSites(t, seed, runRecoveryWithMistakes) })
 	}
@@ -213,7 +213,7 @@ func (w *twoSiteWorld) losePrimarySite() {
 
 // The successor starts together with the whole old cluster, which thus has no leader, and a client is waiting.
 func TestForgottenFailoverWaitsUntilConfirmed(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withTwoSites(t, 1, func(w *twoSiteWorld) {
 		founder, old := w.standby[0], w.primary[0].clusterID()
 		w.losePrimarySite()
@@ -247,7 +247,7 @@ func TestForgottenFailoverWaitsUntilConfirmed(t *testing.T) {
 }
 
 func TestAbandonReturnsTheWholeStandbySite(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withTwoSites(t, 2, func(w *twoSiteWorld) {
 		founder, old := w.standby[0], w.primary[0].clusterID()
 		w.cutOff(w.primary...)
@@ -268,7 +268,7 @@ func TestAbandonReturnsTheWholeStandbySite(t *testing.T) {
 }
 
 func TestOneOfTwoSuccessorsContinues(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for name, c := range map[string]struct {
 		writers []int // positions in the standby site
 		winner  string
@@ -354,7 +354,7 @@ func TestWinnerPausesUntilItsRivalGivesWay(t *testing.T) {
 
 // The second rollback must stop the cluster of the first, although that is a rival with work.
 func TestRepeatedRollbackStopsTheOldNodes(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withTwoSites(t, 4, func(w *twoSiteWorld) {
 		backup := w.takeBackup(w.primary[0])
 		for i, id := range []string{"first", "second"} {

@@ -39,7 +39,7 @@ func (w *twoSiteWorld) leaveForgottenSuccessor() (founder *siteMachine) {
 }
 
 func TestProductionOutlastsAForgottenSuccessor(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for name, prepare := range map[string]func(*twoSiteWorld){
 		"while it serves": func(*twoSiteWorld) {},
 		"while it restarts": func(w *twoSiteWorld) {
@@ -99,7 +99,7 @@ func TestSuccessorMeetsTheOldSite(t *testing.T) {
 }
 
 func TestOperatorOverrulesTheAutomaticChoice(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withTwoSites(t, 9, func(w *twoSiteWorld) {
 		founder := w.leaveForgottenSuccessor()
 		w.startNodes(founder)
@@ -116,7 +116,7 @@ func TestOperatorOverrulesTheAutomaticChoice(t *testing.T) {
 }
 
 func TestServingClusterOutlastsOneWithoutQuorum(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withTwoSites(t, 10, func(w *twoSiteWorld) {
 		founder := w.leaveForgottenSuccessor()
 		w.stopNodes(w.machines...)
@@ -134,7 +134,7 @@ func TestServingClusterOutlastsOneWithoutQuorum(t *testing.T) {
 }
 
 func TestWaitingSuccessorFiresNoTimer(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withTwoSites(t, 11, func(w *twoSiteWorld) {
 		founder := w.standby[0]
 		w.losePrimarySite()
@@ -159,7 +159,7 @@ func TestWaitingSuccessorFiresNoTimer(t *testing.T) {
 }
 
 func TestFollowerOfAnAbandonedRecoveryJoinsTheRollback(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withTwoSites(t, 12, func(w *twoSiteWorld) {
 		founder, backup := w.standby[0], w.takeBackup(w.primary[0])
 		w.stopNodes(w.machines...)

@@ -34,7 +34,7 @@ func uniformRTTs(roundTrip time.Duration) (all [3][3]time.Duration) {
 // TestLeaderIsStableAcrossDistantRegions checks that with default settings a leader is stable however far
 // apart the regions are, and is replaced soon after it fails.
 func TestLeaderIsStableAcrossDistantRegions(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, roundTrip := range []time.Duration{2 * time.Millisecond, 90 * time.Millisecond, 160 * time.Millisecond, 300 * time.Millisecond} {
 		t.Run(roundTrip.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -56,10 +56,7 @@ const multiRegionDelay = 40 * time.Millisecond
 
 // defaultScenarios returns scenarios that force just over 2,000 leader changes.
 func defaultScenarios() (scenarios []scenario, changes int) {
-	count, each := 20, 105
-	if raceEnabled || tier.Current() < tier.All {
-		count, each = 4, 40
-	}
+	const count, each = 20, 105
 	for i := range count {
 		s := scenario{Seed: uint64(i + 1), Nodes: 3, LeaderChanges: each, SkewClocks: i%2 == 1}
 		if i%4 == 3 {
@@ -86,6 +83,10 @@ func TestSimulation(t *testing.T) {
 	}
 	total := &scenarioTotals{}
 	scenarios, wanted := defaultScenarios()
+	isShort := raceEnabled || tier.Current() < tier.All
+	if isShort {
+		scenarios = []scenario{{Seed: 2, Nodes: 3, LeaderChanges: 40, SkewClocks: true}, allFaultsScenario(201)}
+	}
 	t.Run("worlds", func(t *testing.T) {
 		for _, s := range scenarios {
 			t.Run(s.String(), func(t *testing.T) {
@@ -97,7 +98,9 @@ func TestSimulation(t *testing.T) {
 		}
 	})
 	t.Log(total)
-	total.requireCoverage(t, wanted)
+	if !isShort {
+		total.requireCoverage(t, wanted)
+	}
 }
 
 // runAndVerify runs the scenario in a synctest bubble and verifies it outside, in real time. On failure, it

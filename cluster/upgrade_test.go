@@ -113,7 +113,7 @@ func TestFinishUpgradeOnANodeThatHasJustStarted(t *testing.T) {
 // TestAddressChangeKeepsDowngradeDeadline checks that a new address, such as a container gets at each
 // restart, does not count as an upgrade.
 func TestAddressChangeKeepsDowngradeDeadline(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	withOldReleaseCluster(t, 10*time.Minute, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		for _, n := range w.nodes {
 			upgrade(n)

@@ -74,7 +74,7 @@ func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
 // TestCostAtLargeSizes checks that the most common requests stay cheap at the product's limits.
 func TestCostAtLargeSizes(t *testing.T) {
 	withoutInvariantChecks(t)
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	few, many := newGrowthHarness(t, growthSize{100, 20, 1}), newGrowthHarness(t, growthSize{10_000, 20, 1})
 	for _, c := range growthCases() {
 		if !strings.Contains(c.grows, "waiting") {

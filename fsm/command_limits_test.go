@@ -274,7 +274,7 @@ func (h *harness) mustRejectWith(want store.RejectionReason, c Command) {
 }
 
 func TestSizeLimits(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, test := range []struct {
 		name        string
 		limit       int

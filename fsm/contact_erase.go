@@ -134,7 +134,7 @@ func FindErasedContact(s *store.State, id store.ContactID) (store.Contact, bool)
 	}
 	var handle store.ContactHandle
 	var createdMs int64
-	if _, err := fmt.Sscanf(string(id), erasedIDFormat, &handle, &createdMs); err != nil {
+	if _, err := fmt.Sscanf(string(id), erasedIDFormat, &handle, &createdMs); err != nil { //tidy:ascii an id is ASCII
 		return store.Contact{}, false
 	}
 	row, found := s.Contacts.Get(handle)

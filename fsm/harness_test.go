@@ -201,11 +201,8 @@ func dereferenceCommand(pointer any) Command {
 	return reflect.ValueOf(pointer).Elem().Interface().(Command)
 }
 
-var randomSeeds = flag.Bool("random-seeds", false, "run the property tests with random seeds instead of fixed ones")
-
-// checkUntilCovered checks a property in rounds, until missing reports no case that the draws have
-// not covered. The rounds' seeds follow from -rapid.seed, unless -random-seeds is given. Under the race
-// detector, on new seeds or with few draws, it runs one round and does not require coverage.
+// checkUntilCovered checks a property in one round, which is short below the tier All. That tier then adds rounds on fixed
+// seeds, until missing reports no case that the draws have not covered. With few draws, no coverage is required.
 func checkUntilCovered(t *testing.T, missing func() []string, property func(*rapid.T)) {
 	t.Helper()
 	draws := 0
@@ -213,41 +210,40 @@ func checkUntilCovered(t *testing.T, missing func() []string, property func(*rap
 		draws++
 		property(t)
 	}
-	var left []string
+	shortenRound(t)
+	rapid.Check(t, counted)
+	if tier.Current() < tier.All || underRace || draws < 20 {
+		return
+	}
 	seed := flag.Lookup("rapid.seed").Value
 	given := seed.String()
-	first := max(1, store.Must(strconv.ParseUint(given, 10, 64)))
 	defer func() { _ = seed.Set(given) }() // it was valid before
-	for round := range 10 * shortenRounds(t) {
-		if !*randomSeeds {
-			if err := seed.Set(strconv.FormatUint(first+uint64(round)*1_000_000, 10)); err != nil {
-				t.Fatal(err)
-			}
+	for round := 0; round < 10 && !t.Failed() && len(missing()) > 0; round++ {
+		fixed := strconv.Itoa(1 + round*1_000_000)
+		if fixed == given {
+			continue
+		}
+		if err := seed.Set(fixed); err != nil {
+			t.Fatal(err)
 		}
 		rapid.Check(t, counted)
-		if t.Failed() || underRace || tier.Seed() != 0 || draws < 20 {
-			return
-		}
-		if left = missing(); len(left) == 0 {
-			return
-		}
 	}
-	t.Errorf("after %d draws it has never met, or not often enough, and so proves nothing about: %q", draws, left)
+	if left := missing(); len(left) > 0 && !t.Failed() {
+		t.Errorf("after %d draws it has never met, or not often enough, and so proves nothing about: %q", draws, left)
+	}
 }
 
-// shortenRounds makes rapid draw less often in this test, and returns by which factor. The tier All and -rapid.checks keep
-// their number.
-func shortenRounds(t *testing.T) int {
+// shortenRound makes rapid draw less often in this test. The tier All and -rapid.checks keep their number.
+func shortenRound(t *testing.T) {
 	const factor = 4
 	checks := flag.Lookup("rapid.checks")
 	if tier.Current() == tier.All || checks.Value.String() != checks.DefValue {
-		return 1
+		return
 	}
 	if err := checks.Value.Set(strconv.Itoa(store.Must(strconv.Atoi(checks.DefValue)) / factor)); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = checks.Value.Set(checks.DefValue) }) // it was valid before
-	return factor
 }
 
 // uncoveredCases returns a function that lists the names that met has not counted.

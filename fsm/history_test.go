@@ -146,7 +146,7 @@ func uncompressedClone(s *store.State) *store.State {
 // TestCompressedHistoryReadsBack compares every reader with the records as they were written, while
 // the front of the history expires and after a restore.
 func TestCompressedHistoryReadsBack(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	random := rand.New(rand.NewPCG(tier.Seed()+4, 1))
 	h := newHarness(t)
 	h.setUpTeam(3, store.RotationSettings{})

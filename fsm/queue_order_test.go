@@ -36,7 +36,7 @@ func TestQueueOrderHolds(t *testing.T) {
 	tier.Require(t, tier.CI)
 	met := map[string]int{}
 	seeds := []uint64{96, 535} // a reservation behind an obsolete one; an account's owner who has a drain allowance left
-	seeds = append(seeds, tier.Seeds(*orderSeeds)...)
+	seeds = append(seeds, tier.CoveringSeeds(*orderSeeds)...)
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := &queueOrderModel{harness: newHarnessAt(t, feature.StrictQueueOrder.Level()-uint32(store.BoolToBit(seed%3 == 0))), Rand: rand.New(rand.NewPCG(seed, 1)),

@@ -110,7 +110,7 @@ func TestConversationReservedForOwnerAgain(t *testing.T) {
 func TestReviewMissesNoReservation(t *testing.T) {
 	tier.Require(t, tier.CI)
 	reviewed := 0
-	for _, seed := range tier.Seeds(30) {
+	for _, seed := range tier.CoveringSeeds(30) {
 		h, random := newHarnessAt(t, feature.NarrowReservationReview.Level()-uint32(seed%2)), rand.New(rand.NewPCG(seed, 0))
 		pick := func(values ...string) string { return values[random.IntN(len(values))] }
 		domain := func() string {

@@ -51,7 +51,7 @@ const snapshotInterval = 32
 
 // TestReleasedLogs replays recorded logs at each released feature level, and expects the outcomes,
 // events and snapshots that the release itself produced. Only the wording of errors may differ.
-// The merge check replays them at the first and the newest level.
+// The merge check replays only the logs of the first and the newest level.
 func TestReleasedLogs(t *testing.T) {
 	tier.Require(t, tier.CI)
 	var logs []recordedLog
@@ -66,6 +66,9 @@ func TestReleasedLogs(t *testing.T) {
 			continue
 		}
 		for i, log := range logs {
+			if log.Level != level && tier.Current() < tier.All {
+				continue
+			}
 			entries := log.entriesAt(level)
 			at, differs := digestOf(replayEntries(t, entries)).firstDifference(r.Digests[i])
 			if !differs {

@@ -110,7 +110,7 @@ func (h *harness) openAndGet(id store.ConversationID) store.Conversation {
 // that this is reported. After every entry the hash chain verifies, record positions stay valid, and a state
 // restored from a snapshot behaves identically.
 func TestRecordsHardBound(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{})
 	h.state.Settings.RecordBytes = store.SegmentBytes
@@ -149,6 +149,7 @@ func TestRecordsHardBound(t *testing.T) {
 // TestRecordDeletionRunsInBatches checks that an entry deletes only a few segments, and that the next entry
 // is due at once until the deletion is done.
 func TestRecordDeletionRunsInBatches(t *testing.T) {
+	tier.Require(t, tier.All)
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{})
 	h.fillSegments(2*store.DeleteBatchSize + 4)

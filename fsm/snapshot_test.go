@@ -53,7 +53,7 @@ func requireSnapshotRejected(t *testing.T, data []byte, what string) {
 // TestCorruptSnapshotsAreRejected checks that a snapshot is rejected if any byte is changed or it is
 // truncated anywhere.
 func TestCorruptSnapshotsAreRejected(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	data := snapshotBytes(t, newFullHarness(t).state)
 	random := rand.New(rand.NewPCG(tier.Seed()+1, 2))
 	for at := range data {

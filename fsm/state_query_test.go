@@ -275,7 +275,7 @@ func sortedNames() (names []string) {
 // TestPagesScanFewRows uses 100,000 conversations. A page with any two filters fills within a few hundred
 // steps if enough rows match, and no page exceeds the step limit in any sort order.
 func TestPagesScanFewRows(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	s := store.NewState()
 	fillConversations(s, 100_000, seededGenerator(7))
 	const limit, maximum, slack = 50, 10_000, 2_000 // slack is for choosing the indexes
@@ -416,7 +416,7 @@ func contactsUpTo(n store.ContactHandle) store.ValueSetFilter[store.ContactHandl
 // match after a few steps in every sort order. This includes values that are rare here but common in other
 // deployments.
 func TestRareRowsAreFoundByIndex(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	const rows, few, limit, enough = 15_000, 6, 10_000, 400
 	for name, r := range rareRowCases {
 		s := stateWithRareRows(rows, few, r.rare, r.common)

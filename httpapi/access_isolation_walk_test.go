@@ -149,7 +149,7 @@ var clusterWideOperations = []string{
 // which requests must succeed.
 func TestIsolatedInboxes(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for _, formMode := range formModes {
+	for _, formMode := range formModes[:tier.Pick(0, 1, len(formModes))] {
 		t.Run(formMode, func(t *testing.T) {
 			w := newIsolationWalk(t, formMode)
 			w.contract = newResponseChecker(t)

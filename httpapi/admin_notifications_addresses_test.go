@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func (r *outageRun) addressProofOf(id store.AgentID) string {
@@ -14,6 +15,7 @@ func (r *outageRun) addressProofOf(id store.AgentID) string {
 }
 
 func TestAdminsAreToldOnceOfUnprovedAddresses(t *testing.T) {
+	tier.Require(t, tier.All)
 	runOutage(t, func(r *outageRun) {
 		r.runSteps(`PATCH connectors/smtp {"settings":{"notify":"work"}};
 			PATCH agents/a {"name":"Ada","email":"ada.lnd@example.com"}; PATCH agents/b {"name":"Bo","email":"bo@example.com"}`)

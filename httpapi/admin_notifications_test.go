@@ -176,7 +176,7 @@ func (r *outageRun) checkCase(code string, c outageCase) {
 }
 
 func TestFullDiskIsReportedOnceADayAndAtItsEnd(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	runOutage(t, func(r *outageRun) {
 		index := r.cluster.Applied()
 		r.fillDisk()
@@ -198,7 +198,7 @@ func TestFullDiskIsReportedOnceADayAndAtItsEnd(t *testing.T) {
 }
 
 func TestHealthyDaySendsAdminsNothing(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	runOutage(t, func(r *outageRun) {
 		for _, k := range []int{1, 2, 1, 2} { // slow restarts, without a healthy moment between them
 			r.killNode(k)
@@ -277,6 +277,7 @@ func TestDifferingGossipKeyIsExplained(t *testing.T) {
 }
 
 func TestFailingDeletionIsEmailedOnce(t *testing.T) {
+	tier.Require(t, tier.All)
 	runOutage(t, func(r *outageRun) {
 		r.addNodeProblem(0, "backups_not_deleted")
 		r.wantMails(25*time.Hour, "Old backups cannot be deleted")

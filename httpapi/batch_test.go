@@ -523,7 +523,7 @@ func TestBatchLinePermissions(t *testing.T) {
 
 // TestBatchMemory checks that a node's memory use does not grow with the length of a batch.
 func TestBatchMemory(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	k := openBatchSession(t, startEventServer(t, newFakeCluster(t), EventOptions{}))
 	held := func() uint64 {
 		var now runtime.MemStats

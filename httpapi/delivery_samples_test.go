@@ -44,7 +44,7 @@ func providerSamples(t *testing.T, kind string) (bodies []string) {
 // TestSamplesInAnyOrder delivers each provider's samples repeatedly and in any order. Each customer message
 // must be reported once, in one conversation, and unverifiable deliveries must be rejected.
 func TestSamplesInAnyOrder(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for kind := range samplePrefixes {
 		t.Run(kind, func(t *testing.T) {
 			seed := tier.Seed()

@@ -111,7 +111,7 @@ func (w listFixture) filterByFullScan(r *rapid.T, filter url.Values) []string {
 // TestListsAgreeWithAFullScan checks that for any filter, sort order and page size, a list matches a full
 // scan. If the data changes between pages, an item that matches the whole time must appear exactly once.
 func TestListsAgreeWithAFullScan(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	values := map[string][]string{"inbox": {"i", "j", "k"}, "contact": {"p", "q"}, "status": {"open", "closed"}, "team": {"t", "u"},
 		"assignee": {"a", "b", "c"}, "state": {"assigned", "waiting", "held", "manual", "outbound"}}
 	rapid.Check(t, func(r *rapid.T) {
@@ -177,7 +177,7 @@ func (w listFixture) collectPages(r *rapid.T, path string, query url.Values, bet
 // TestDecisionsInBothOrders checks that newest first is the reverse of oldest first, for every filter and
 // page size.
 func TestDecisionsInBothOrders(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	rapid.Check(t, func(r *rapid.T) {
 		w := newListFixture(t, r)
 		w.applyRandomChanges(r, 40)

@@ -14,6 +14,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // fromAddress makes all requests appear to come from one address.
@@ -110,6 +111,7 @@ func TestRateLimitIsPerToken(t *testing.T) {
 
 // TestNeverRateLimited checks that operators, probes and heartbeats are served at any request rate.
 func TestNeverRateLimited(t *testing.T) {
+	tier.Require(t, tier.All)
 	g, _ := newRateLimitedAPI(t, &ratelimit.Rate{PerSecond: 1})
 	for _, rt := range routes {
 		if rt.Path == "/v1/cluster/snapshot" || rt.Path == "/metrics" || rt.IsWrite() && rt.Kind != rest.KindHeartbeat {

@@ -26,7 +26,7 @@ import (
 // report, in calendar time and in working hours, and of the turns report must equal a recount from the
 // events. The CSV, the overview and the metrics must agree with it.
 func TestReportsAgreeWithTheEvents(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	exercised := map[string]bool{}
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

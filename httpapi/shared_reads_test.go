@@ -63,7 +63,7 @@ func drawClientWork(one func(...string) string, n int) string {
 
 // TestCachedReadsAgreeWithFreshOnes compares a node that all callers have used during a random history with a new one for each caller.
 func TestCachedReadsAgreeWithFreshOnes(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	synctest.Test(t, compareCachedReads)
 }
 

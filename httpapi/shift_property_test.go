@@ -233,7 +233,7 @@ func rosterOf(ids ...store.AgentID) (list []fsm.RosterEntry) {
 }
 
 func TestPresenceStateAndRoutingAgreeOnShifts(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for seed, c := range []struct{ zone, start string }{ // each starts a day or two before the clocks change
 		{"Europe/Berlin", "2027-03-26T12:10:00Z"}, {"Europe/Berlin", "2027-10-29T12:10:00Z"},
 		{"America/New_York", "2027-03-13T00:10:00Z"}, {"Australia/Lord_Howe", "2027-04-02T00:10:00Z"},

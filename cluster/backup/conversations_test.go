@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // conversationWriter returns a function that writes conversations. Each text is "id opened_at status".
@@ -39,6 +40,7 @@ func newRetentionFixture(t *testing.T) *stateFixture {
 // TestArchiveConversations checks that the newest copy of each archived conversation is found by ID,
 // encrypted or not, and that an archive file is never mistaken for a backup.
 func TestArchiveConversations(t *testing.T) {
+	tier.Require(t, tier.All)
 	key, to := newIdentityFile(t)
 	forEachDestination(t, func(t *testing.T, p *Destination) {
 		h, plan := newRetentionFixture(t), Plan{Destinations: []*Destination{p}, Keep: RetentionPolicy{Last: 1}}

@@ -144,6 +144,7 @@ func (m *meetingModel) exploreMeetings(s modelState, i int) {
 
 // The counts 50, 10 and 30 make a cycle of a parent, its child and its sibling.
 func TestExactlyOneClusterContinuesInEveryInterleaving(t *testing.T) {
+	tier.Require(t, tier.All)
 	counts := [][3]uint64{{50, 10, 30}, {0, 0, 0}, {11, 1, 1}, {10, 1, 0}, {1, 1, 1}, {0, 1, 50}, {200, 30, 10}, {30, 50, 10}}
 	for _, parents := range [][]int{{-1, 0}, {-1, -1}, {-1, 0, 0}, {-1, 0, 1}, {-1, 0, -1}, {-1, -1, -1}} {
 		for _, work := range counts[:tier.Pick(2, len(counts), len(counts))] {

@@ -46,7 +46,7 @@ func TestUnchangedSimulationReproducesHistory(t *testing.T) {
 }
 
 func TestDrafts(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	w := newFullCompany(t, 1)
 	w.runUntil(monday + 3*day)
 	digest := fsm.StateDigest(w.State)

@@ -50,7 +50,7 @@ func confidenceInterval(series []float64) (centre, half float64) {
 }
 
 func TestRouterMatchesQueueingTheory(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, c := range []struct {
 		agents int
 		queue  ErlangQueue

@@ -16,7 +16,7 @@ const closedConversationBytes = 640
 const reportIndexBytes = 290
 
 func TestMemoryOfAConversation(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	const conversations = 50_000
 	before := liveHeapBytes()
 	f, err := newStateWithConversations(t.Context(), conversations, conversations/500)

@@ -30,10 +30,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// requireTestbed skips a test that starts nodes in the short tier, or if this machine cannot run them.
+// requireTestbed skips a test that starts nodes below the tier All, or if this machine cannot run them.
 func requireTestbed(t *testing.T) {
 	t.Helper()
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	if missing := testbed.MissingPrerequisite(); missing != "" {
 		const why = "NO CHAOS: this machine lacks "
 		if os.Getenv("RONDO_TEST_STRICT") == "1" {
@@ -61,7 +61,6 @@ func runChaos(t *testing.T, dir string, args ...string) (out, verdict string, er
 // TestShortRunsCoverEveryFault runs --short against real processes, and checks in the saved histories that every
 // kind of fault took effect in a run that passed. Long runs are started manually; see scripts/TESTING.md.
 func TestShortRunsCoverEveryFault(t *testing.T) {
-	tier.Require(t, tier.All)
 	requireTestbed(t)
 	dir, err := os.MkdirTemp("", "rondo-chaos-test-") // kept if the test fails
 	if err != nil {

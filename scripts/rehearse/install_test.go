@@ -12,13 +12,15 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-// TestInstall installs, upgrades and removes the package on fresh Debian machines.
+// TestInstall installs, upgrades and removes the package on a fresh Debian machine.
 func TestInstall(t *testing.T) {
 	tier.Require(t, tier.CI)
-	network := newMachineNetwork(t, 4)
-	deb := builtPackage(t, "*.deb")
-	t.Run("three machines are upgraded", func(t *testing.T) { upgradeCluster(t, network, deb) })
-	t.Run("one machine is a cluster", func(t *testing.T) { installSingleNode(t, network.Machines[3], readPage(t, "install.md"), deb) })
+	installSingleNode(t, newMachineNetwork(t, 1).Machines[0], readPage(t, "install.md"), builtPackage(t, "*.deb"))
+}
+
+func TestUpgradeOfThreeMachines(t *testing.T) {
+	tier.Require(t, tier.All)
+	upgradeCluster(t, newMachineNetwork(t, 3), builtPackage(t, "*.deb"))
 }
 
 func installSingleNode(t *testing.T, m *machine.Machine, manual *page.Page, deb string) {

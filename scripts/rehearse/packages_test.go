@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 const (
@@ -39,6 +41,9 @@ func TestMain(m *testing.M) {
 
 func buildPackages(into string) (string, error) {
 	cmd := exec.Command("../package", "--arch", runtime.GOARCH, into)
+	if tier.Current() < tier.All {
+		cmd.Args = append(cmd.Args, "--only-deb")
+	}
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 	return into, cmd.Run()
 }

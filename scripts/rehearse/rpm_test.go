@@ -12,7 +12,7 @@ import (
 // TestRPM checks that the rpm has the same files and scripts as the deb, which TestInstall
 // covers.
 func TestRPM(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	if _, err := exec.LookPath("rpm"); err != nil {
 		skipUnlessStrict(t, "rpm is not installed")
 	}

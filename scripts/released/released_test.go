@@ -84,7 +84,7 @@ func TestOnlyFourReleasesAreBuilt(t *testing.T) {
 
 // TestReleasesMatchTheirSources compares Releases with the source of each release.
 func TestReleasesMatchTheirSources(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, r := range Releases {
 		date, err := git(".", "log", "-1", "--format=%cs", r.Commit)
 		if err != nil {

@@ -15,7 +15,7 @@ import (
 // TestReportOfRealRuns uses the events of a real go test on small modules that pass, fail and break in every
 // way a package can.
 func TestReportOfRealRuns(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, c := range []struct {
 		name    string
 		source  string

@@ -10,6 +10,7 @@
 // To exempt a line, end it with a directive and a reason:
 //
 //	//tidy:ordered reason   map iteration whose order cannot matter
+//	//tidy:ascii reason     a function with Unicode tables whose input is always ASCII
 //	//tidy:fixed reason     a random generator in a test that must not get new seeds
 //
 // An unused directive is an error.

@@ -36,7 +36,7 @@ func checkPureUnicode(t *sourceTree) []finding {
 	var found []finding
 	for _, f := range pureFiles(t) {
 		for node := range ast.Preorder(f.ast) {
-			if use := describeUnicodeUse(f, node); use != "" {
+			if use := describeUnicodeUse(f, node); use != "" && !t.useDirective(f, node.Pos(), "ascii") {
 				found = append(found, t.findingAt(f, node.Pos(), "%s depends on the Unicode tables of the toolchain: use %s", use, unicodePackage))
 			}
 		}
@@ -98,6 +98,7 @@ func TestCheckPureUnicode(t *testing.T) {
 		{"the search index", source(searchIndexFile, fold, `x.Text("a")`), ""},
 		{"ASCII quoting", source("fsm/a.go", "fmt", `x.Sprintf("%+q", "a")`), ""},
 		{"an error", source("fsm/a.go", "fmt", `x.Errorf("%q", "a")`), ""},
+		{"an excuse", source("fsm/a.go", "strings", `x.ToLower(id) //tidy:ascii an id is ASCII`), ""},
 		{"no table", source("fsm/a.go", "strings", `x.Split("a", ",")`), ""},
 		{"outside Apply", source("fsm/input/a.go", "strings", `x.ToLower("A")`), ""},
 	})

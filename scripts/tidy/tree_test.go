@@ -280,8 +280,8 @@ func checkDirectives(t *sourceTree) []finding {
 	for _, f := range t.files {
 		for line, e := range f.directives {
 			switch {
-			case e.kind != "ordered" && e.kind != "fixed":
-				found = append(found, finding{f.path, line, "unknown directive //tidy:" + e.kind + ": use ordered, fixed or a nolint directive"})
+			case !slices.Contains([]string{"ordered", "fixed", "ascii"}, e.kind):
+				found = append(found, finding{f.path, line, "unknown directive //tidy:" + e.kind + ": use ordered, fixed, ascii or nolint"})
 			case e.reason == "":
 				found = append(found, finding{f.path, line, "//tidy:" + e.kind + " needs a reason on the same line"})
 			case !e.used:

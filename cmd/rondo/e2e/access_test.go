@@ -18,7 +18,7 @@ var tokenLine = regexp.MustCompile(`(?m)rondo_[a-z2-7]{52}`)
 // every node. A revoked token soon stops working everywhere, for writes too. An operator who has lost every
 // token regains access with the key in a data directory.
 func TestDevAccessEnforcesRoles(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t, "--access", "--demo")
 	tokens := tokenLine.FindAllString(c.dev.stdout.String(), 3)

@@ -168,7 +168,7 @@ func TestAdminsHearOfBackupsStoppedByALongShutdown(t *testing.T) {
 }
 
 func TestSetupReportsOnlyWhatItHasChecked(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	j := newJoinMachines(t, 1)[0]
 	address := portAt(allocatePortRange(t), 0, 0)

@@ -69,7 +69,7 @@ func requireProgram(t *testing.T, program string) string {
 // TestAlertRules checks that Prometheus accepts the alert rules and the example configuration, and that the
 // rules' test cases pass.
 func TestAlertRules(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	promtool := requireProgram(t, "promtool")
 	for _, args := range [][]string{{"check", "rules", "alerts.yml"}, {"check", "config", "prometheus.yml"}, {"test", "rules", "alerts_test.yml", "alerts_days_test.yml"}} {

@@ -16,7 +16,7 @@ import (
 // TestOldConversationsAreArchived checks that nothing is deleted, and the reason is reported, if no archive
 // can be written. Otherwise an old closed conversation leaves the cluster and is found offline.
 func TestOldConversationsAreArchived(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s, dir := newSingleNodeServer(t, "n1"), t.TempDir()

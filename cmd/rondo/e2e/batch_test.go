@@ -14,7 +14,7 @@ import (
 // TestBatchSurvivesLeaderFailover kills the leader twice during a long batch. Each line must get its
 // response, in order, and none may be applied twice or skipped.
 func TestBatchSurvivesLeaderFailover(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	var servers []string

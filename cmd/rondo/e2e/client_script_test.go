@@ -19,7 +19,7 @@ import (
 //
 //	grab NAME               stores the last command's output in $NAME
 func TestClientScripts(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	hook := startWebhookSink(t)
 	c := startDevWithEnv(t, []string{"RONDO_WEBHOOK_HOSTS=" + strings.TrimPrefix(hook, "http://")})

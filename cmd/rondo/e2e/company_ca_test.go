@@ -21,7 +21,7 @@ cat root.crt cluster.crt policy.crt >chain.crt`
 // TestCompanyCA checks with OpenSSL that a client which trusts only the company's root accepts the first node, a joined node and
 // one that was set up from the saved keys, while the nodes trust only their own CA.
 func TestCompanyCA(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	if _, err := exec.LookPath("openssl"); err != nil {
 		skipWithNotice(t, "openssl is not installed")

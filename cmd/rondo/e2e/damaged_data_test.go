@@ -155,7 +155,7 @@ func (r dataDirFixture) rewriteLastLogCommand(t *testing.T, change func(data []b
 // TestStartFailsOnDamagedData checks that a server that cannot trust its data directory exits with a
 // message that says what is wrong, where, and what to do.
 func TestStartFailsOnDamagedData(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newSingleNodeServer(t, "n1")

@@ -27,7 +27,7 @@ const (
 // not accepted, and some of what was. No message may be lost or counted twice, and each customer must have
 // one conversation, assigned or waiting.
 func TestDeliveriesWhileLeaderDies(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	c.setUpChannel(t)

@@ -74,7 +74,7 @@ func TestDevKeepsData(t *testing.T) {
 // TestDevRestartsOnOtherPorts checks that the nodes of a cluster restarted on other ports find each other,
 // elect a leader and report their new addresses.
 func TestDevRestartsOnOtherPorts(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	dir := t.TempDir()
 	for run, name := range []string{"first ports", "second ports", "third ports"} {
@@ -101,7 +101,7 @@ func TestDevRestartsOnOtherPorts(t *testing.T) {
 }
 
 func TestDevFiveNodes(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t, "--nodes", "5")
 	members, err := c.nodeAt(4).listMembers()

@@ -99,7 +99,7 @@ directory ` + dir + "\n"
 
 // TestLeaversRecipe runs the manual's script, unchanged, against OpenLDAP.
 func TestLeaversRecipe(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, tool := range []string{"/usr/sbin/slapd", "ldapsearch", "jq"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			skipOrFailIfMissing(t, tool+" is not installed; run apt-get install slapd ldap-utils jq")
@@ -164,7 +164,7 @@ func TestLeaversRecipe(t *testing.T) {
 
 // TestNodeWithoutSignOnSettingsIsNoBypass has only a follower enforce single sign-on.
 func TestNodeWithoutSignOnSettingsIsNoBypass(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 2)

@@ -76,7 +76,7 @@ func (n nodeClient) requestOnce(t *testing.T, method, path, body string) (apiRes
 // reads still work, and that work resumes when there is space. On a completely full disk the node exits
 // with a message and loses no acknowledged write.
 func TestDiskFull(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	volume := mountSmallVolume(t, 96)

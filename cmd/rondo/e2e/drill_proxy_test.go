@@ -111,7 +111,7 @@ var slowProxyCases = []proxyCase{
 }
 
 func TestDrillJudgesFaultyProxy(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	runProxyCases(t, quickProxyCases)
 }

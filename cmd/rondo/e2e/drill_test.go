@@ -124,7 +124,7 @@ func wantNoDrillResources(t *testing.T, n nodeClient) {
 
 // TestDrillPassesLeaderCrash runs a drill beside other work. With a bug from scripts/faults, the drill must fail it.
 func TestDrillPassesLeaderCrash(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	receiver := portAt(allocatePortRange(t), 0, 0)
 	c := startDevWithEnv(t, []string{"RONDO_WEBHOOK_HOSTS=" + receiver})

@@ -25,7 +25,7 @@ import (
 // TestEventsCopy checks that copies in PostgreSQL and in files have every event once and unchanged, even
 // though copiers die mid-batch, two write at once, the database crashes and the leader is killed.
 func TestEventsCopy(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	d := startPostgres(t)
 	c := startDevCluster(t)

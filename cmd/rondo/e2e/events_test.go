@@ -16,7 +16,7 @@ const eventKills = 2
 // Both clients must see the same events, in order, each once: the nodes' final event history, including
 // every acknowledged conversation.
 func TestEventsWhileLeadersDie(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	var watchers []*process

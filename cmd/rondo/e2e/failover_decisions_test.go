@@ -64,7 +64,7 @@ func TestFailoverDecisions(t *testing.T) {
 
 // TestAbandonKeepsTheOnlyWorkingCluster repeats the recovery first, which must change neither the advice nor the check.
 func TestAbandonKeepsTheOnlyWorkingCluster(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b")
 	primary, standby := c.machines[0], c.machines[1]

@@ -17,7 +17,7 @@ import (
 // TestFirstJobWithWebhook sets up a new cluster with commands, and then with the manual's file. Only the
 // test's own receiver is called: the webhooks for the example host stay disabled.
 func TestFirstJobWithWebhook(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	received := make(chan string, 10)
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -31,7 +31,7 @@ func floodSize() (slots, requests int) {
 // TestRequestFloodIsAnswered checks that during a flood every request gets a response (200 for operators
 // and probes), rejected requests have no effect, and clients that retry make progress.
 func TestRequestFloodIsAnswered(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newSingleNodeServer(t, "n1")

@@ -30,7 +30,7 @@ func freezeProcesses(t *testing.T, pids ...int) (thaw func()) {
 // TestFrozenLeaderResumesAsFollower freezes the leader in the middle of its writes. It must resume as a
 // follower, without treating the pause as a disk fault.
 func TestFrozenLeaderResumesAsFollower(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	w := startLoadWriter(t, c.nodes, "w.", writerPause)

@@ -15,7 +15,7 @@ import (
 // TestGracefulStop sends SIGTERM to the leader under load. It must transfer leadership, finish its requests
 // and exit cleanly. No request of a client that retries may fail.
 func TestGracefulStop(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	w := startLoadWriter(t, c.nodes, "w.", time.Millisecond)

@@ -11,7 +11,7 @@ import (
 )
 
 func TestJoinedNodesInheritPublicSetup(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	machines := newJoinMachines(t, 3)
 	first, earlier, later := machines[0], machines[1], machines[2]

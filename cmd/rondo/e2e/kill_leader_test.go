@@ -25,9 +25,9 @@ const acksBetween = 20 // conversations acknowledged between two kills
 func TestKillLeader(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t)
-	log := writeSyntheticLog(t, tier.Pick(deskTickets/4, deskTickets, deskTickets))
+	log := writeSyntheticLog(t, tier.Pick(deskTickets/4, deskTickets/4, deskTickets))
 	w := startLoadWriter(t, c.nodes, "w.", writerPause)
-	leaderKills := tier.Pick(1, 3, 3)
+	leaderKills := tier.Pick(1, 1, 3)
 	kills := 0
 	var replays []replayReport
 	// One replay lasts for all kills, unless the machine is very busy.

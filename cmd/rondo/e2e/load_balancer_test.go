@@ -201,7 +201,7 @@ func (c balancedCluster) wantEachWriteOnce(t *testing.T, writes int64) {
 // TestLoadBalancerAppliesEachWriteOnce runs the manual's configurations through a rolling restart and a crash.
 // The clients neither retry nor send idempotency keys.
 func TestLoadBalancerAppliesEachWriteOnce(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	for _, balancer := range loadBalancers {
 		t.Run(balancer.program, func(t *testing.T) {

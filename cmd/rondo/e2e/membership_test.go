@@ -66,7 +66,7 @@ func wantContains(t *testing.T, output, want string) {
 // three and one by operator commands, under load from clients that retry. No request may fail, and no
 // acknowledged write may be lost.
 func TestGrowAndShrinkCluster(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 5)
@@ -197,7 +197,7 @@ func TestAddByAddress(t *testing.T) {
 // TestRollingRestart sends SIGTERM to each node in turn, as an upgrade does. No request of a client that
 // retries may fail.
 func TestRollingRestart(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	w := startLoadWriter(t, c.nodes, "w.", time.Millisecond)

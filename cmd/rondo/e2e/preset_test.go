@@ -15,7 +15,7 @@ import (
 // inbox that assign the next message, changes nothing when applied again, and completely replaces another
 // preset. An export then matches the cluster.
 func TestPresetsOnACluster(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t, "--nodes", "1")
 	rondo := func(args ...string) string { return mustRunRondo(t, append(args, "--server", c.nodeAt(0).url)...) }

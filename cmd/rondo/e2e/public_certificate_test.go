@@ -144,7 +144,7 @@ func (m acmeMachine) wantKeyOnlyInItsDirectory() {
 }
 
 func TestNodesShareThePublicCertificate(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	ca, machines := newACMEMachines(t, 3, 90*24*time.Hour)
 	first, second, third := machines[0], machines[1], machines[2]
@@ -189,7 +189,7 @@ func TestNodesShareThePublicCertificate(t *testing.T) {
 }
 
 func TestChangesKeepTheWorkingCertificate(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	ca, machines := newACMEMachines(t, 1, 90*24*time.Hour)
 	m := machines[0]
@@ -271,7 +271,7 @@ func TestPreviousNameOutlivesTheOperatorsFiles(t *testing.T) {
 }
 
 func TestRestoreOfThePublicCertificate(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	ca, machines := newACMEMachines(t, 4, 90*24*time.Hour)
 	old, staging, withKey, withoutKey := machines[0], machines[1], machines[2], machines[3]

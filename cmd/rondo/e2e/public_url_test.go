@@ -70,7 +70,7 @@ func (j joinMachine) fetchByPublicName(roots *x509.CertPool, path string) (locat
 }
 
 func TestPublicCertificateNeverLocksOutTheCLI(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	j := newJoinMachines(t, 1)[0]
 	ca := httptest.NewUnstartedServer(nil)
@@ -129,7 +129,7 @@ func TestPublicURLIsTheDefault(t *testing.T) {
 }
 
 func TestRestoreOfPublicURLAndBackups(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	machines := newJoinMachines(t, 3)
 	old, replacement, staging := machines[0], machines[1], machines[2]

@@ -130,7 +130,7 @@ func TestErasedNameIsPurgedFromEveryDisk(t *testing.T) {
 
 // TestRollbackAfterPurge checks that the previous release opens the directory of a node killed after a purge.
 func TestRollbackAfterPurge(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s, previous := newSingleNodeServer(t, "n1"), releasedBinary(t, released.Newest())
@@ -169,7 +169,7 @@ func (s *testServer) wantClusterCommandOutput(t *testing.T, want string, args ..
 
 // TestLimitsCommand sets the limits with the CLI, and reads the warning in status.
 func TestLimitsCommand(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newSingleNodeServer(t, "n1")
@@ -212,7 +212,7 @@ func TestLimitsCommand(t *testing.T) {
 
 // TestHistoryRetention sets the period with the CLI, and lets it pass.
 func TestHistoryRetention(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	s := newSingleNodeServer(t, "n1")

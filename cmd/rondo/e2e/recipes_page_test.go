@@ -62,7 +62,7 @@ func TestGuidePages(t *testing.T) {
 
 // TestBotPage runs bots.md with access control on, which shows that the bot's scoped token is enough.
 func TestBotPage(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	if _, err := exec.LookPath("python3"); err != nil {
 		skipOrFailIfMissing(t, "python3 is not installed")
 	}

@@ -19,7 +19,7 @@ var lastEntry = regexp.MustCompile(`(?m)^last entry +(\d+) of term`)
 // TestRecover loses two of three disks permanently under load. The third node continues with all its data,
 // in order and in turn, two empty machines join it, and an old node that returns is rejected.
 func TestRecover(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := startThreeServers(t)

@@ -57,6 +57,14 @@ func readRecording(t *testing.T, r released.Release) (saved releaseRecording) {
 	return saved
 }
 
+// releasesOfTier returns the releases whose data this run opens: below the tier All, only the first and the newest.
+func releasesOfTier() []released.Release {
+	if tier.Current() < tier.All {
+		return []released.Release{released.Releases[0], released.Newest()}
+	}
+	return released.Releases
+}
+
 // setClockTo sets a server's clock to the time of a recording. The same timers are then due as for the
 // release, on whatever date the test runs.
 func (s *testServer) setClockTo(t *testing.T, recorded time.Time) {
@@ -70,7 +78,7 @@ func TestOpensDataDirectoryOfRelease(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	acquireClusterSlot(t)
-	runWaitingCases(released.Releases, 3, func(r released.Release) {
+	runWaitingCases(releasesOfTier(), 3, func(r released.Release) {
 		t.Run(r.Name(), func(t *testing.T) {
 			want, all := readRecording(t, r).Data, newTestServers(t, 3)
 			unpackReleasedData(t, r, all[0].dir)
@@ -95,7 +103,7 @@ func TestRestoresSnapshotOfRelease(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	acquireClusterSlot(t)
-	runWaitingCases(released.Releases, 4, func(r released.Release) {
+	runWaitingCases(releasesOfTier(), 4, func(r released.Release) {
 		t.Run(r.Name(), func(t *testing.T) {
 			want, s := readRecording(t, r).Snapshot, newSingleNodeServer(t, "m1")
 			restoreReleasedSnapshot(t, r, s)

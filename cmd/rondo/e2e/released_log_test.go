@@ -72,7 +72,7 @@ func releasedState(t *testing.T, r released.Release) *store.State {
 func TestReplaysLogOfRelease(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	for _, r := range released.Releases {
+	for _, r := range releasesOfTier() {
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
 			dir, want := t.TempDir(), releasedState(t, r)

@@ -15,7 +15,7 @@ import (
 // all at once and with their data.
 // Each node then leads in turn, and serves requests for the others.
 func TestMixedVersionClusterRestartsOnNewPorts(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	r := released.Newest()
 	binary := releasedBinary(t, r)

@@ -50,7 +50,7 @@ func (j joinMachine) describeOutcomes() map[string]string {
 }
 
 func TestRollbackKeepsRemovalsAndOutcomes(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a")
 	node := c.machines[0]
@@ -112,7 +112,7 @@ func (j joinMachine) awaitRepeatedRemovals() {
 }
 
 func TestRejoinRepeatsRemovalsWithoutBackups(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b")
 	primary, standby := c.machines[0], c.machines[1]
@@ -257,7 +257,7 @@ func TestDeclinedRemovalsStayDeclined(t *testing.T) {
 
 // The second node rejoins with data that has the deletion.
 func TestRollbackUndoesAMistakenDeletion(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b")
 	first, second := c.machines[0], c.machines[1]

@@ -75,7 +75,7 @@ func TestRestartWithoutAQuorum(t *testing.T) {
 // TestJoinTokenExpiresDuringAShutdown starts a cluster after its join token's lifetime, while
 // cluster time still waits for the operator.
 func TestJoinTokenExpiresDuringAShutdown(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	all := newJoinMachines(t, 2)
 	n1, n2 := all[0], all[1]

@@ -12,7 +12,7 @@ import (
 
 // TestRevertedServer reverts a single server twice to the same image. It accepts the first loss, and restores after the second.
 func TestRevertedServer(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a")
 	server := c.machines[0]
@@ -73,7 +73,7 @@ func TestRevertedServer(t *testing.T) {
 
 // The server has grown past the backup's index by the time that it can read the destination.
 func TestRevertIsFoundOnceTheDestinationReturns(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a")
 	server := c.machines[0]

@@ -184,7 +184,7 @@ func clientsOf(all []*testServer) []nodeClient {
 // TestManualBootstrap checks that three servers started in any order bootstrap one cluster, once, and keep
 // it when they restart.
 func TestManualBootstrap(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	for _, order := range [][]int{{0, 1, 2}, {2, 1, 0}, {1, 2, 0}} {
 		t.Run(fmt.Sprint(order), func(t *testing.T) {

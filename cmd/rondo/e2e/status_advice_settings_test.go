@@ -148,7 +148,7 @@ func TestAdviceOnSharedSettings(t *testing.T) {
 
 // TestAdviceOnSecurity follows the advice on gossip keys, the secrets key and access control.
 func TestAdviceOnGossipKeys(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	servers := newTestServers(t, 3)
@@ -281,7 +281,7 @@ func TestAdviceOnUpgrade(t *testing.T) {
 
 // TestAdviceOnWebhooks lets a webhook's endpoint fail for longer and longer.
 func TestAdviceOnWebhooks(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	var status atomic.Int64

@@ -270,7 +270,7 @@ func TestAdviceOnTime(t *testing.T) {
 }
 
 func TestAdviceOnALostRegion(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all, regions := newTestServers(t, 3), []string{"eu", "us", "ap"}

@@ -46,7 +46,7 @@ func (j joinMachine) takeBackup() (name string) {
 
 // TestFailoverWithLostWrites recovers on the standby that is furthest behind, after the primary has gone on alone.
 func TestFailoverWithLostWrites(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startSiteCluster(t, "a", "b", "")
 	primary, founder, newer := c.machines[0], c.machines[1], c.machines[2]

@@ -15,7 +15,7 @@ import (
 
 // TestMockedTicketSystemsStartByComparing follows the manual's commands for the systems that have no real trial.
 func TestMockedTicketSystemsStartByComparing(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	kinds := []string{"zammad", "jira", "jira_cloud", "gitlab", "github"}

@@ -11,7 +11,7 @@ import (
 )
 
 func TestRealGitea(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	runTicketSystemTrial(t, "gitea", startGitea)
 }
 

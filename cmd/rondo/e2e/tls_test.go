@@ -230,7 +230,7 @@ func TestMigrationToTLS(t *testing.T) {
 // TestTLSNodesWorkWithOldRelease checks that nodes with certificates use plaintext with a node of the newest
 // release that has none, whichever node leads.
 func TestTLSNodesWorkWithOldRelease(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	r := released.Newest()
 	acquireClusterSlot(t)

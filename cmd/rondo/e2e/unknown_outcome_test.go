@@ -81,7 +81,7 @@ func (n nodeClient) wantOutcomesKnown(t *testing.T, requests []*trackedRequest) 
 // TestOutcomesSurviveFailoverAndCompaction checks that every node knows a request's outcome after the
 // leader is killed, and after its entry has left every log and exists only in snapshots.
 func TestOutcomesSurviveFailoverAndCompaction(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 3)
@@ -170,7 +170,7 @@ var clientTimeouts = []time.Duration{clientTimeout, 3 * time.Millisecond, 6 * ti
 // retrying with the idempotency key, each must learn of exactly one decision, even when the old leader
 // resumes and finds the requests that it was sent.
 func TestUnknownOutcomes(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := startThreeServers(t)

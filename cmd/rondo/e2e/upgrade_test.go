@@ -18,14 +18,35 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often TestUpgrade sends each kind of edit through each node, at each step of the upgrade")
+var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often TestUpgradeAndRollback sends each kind of edit through each node, at each step of the upgrade")
 
-// TestUpgrade replaces a cluster's nodes one by one under load: from the newest release to today's binary,
+// TestUpgrade is the short form of TestUpgradeAndRollback. Only the first node is rolled back, and every kind of edit is
+// sent once through each version while the other one leads.
+func TestUpgrade(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	acquireClusterSlot(t)
+	u := beginUpgrade(t, released.Newest())
+	u.replaceBinary(t, 0, true)
+	u.startEditClients(t, u.servers[1:2])()
+	u.killAndRollBack(t, 0)
+	u.replaceBinary(t, 1, true)
+	transferLeadership(t, u.servers, 0)
+	u.startEditClients(t, u.servers[1:2])()
+	u.replaceBinary(t, 2, true)
+	u.replaceBinary(t, 0, true)
+	u.exerciseNewFeatures(t, http.StatusConflict)
+	u.closeDowngradeWindow(t)
+	u.exerciseNewFeatures(t, http.StatusOK)
+	u.finish(t)
+}
+
+// TestUpgradeAndRollback replaces a cluster's nodes one by one under load: from the newest release to today's binary,
 // back and forward again. Each node leads for a while in each version,
 // and one is down for part of the time. One is also rolled back after kill -9. No node may stop by itself,
 // no request may fail, and every acknowledged write must exist at the end.
-func TestUpgrade(t *testing.T) {
-	tier.Require(t, tier.CI)
+func TestUpgradeAndRollback(t *testing.T) {
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	u := beginUpgrade(t, released.Newest())
@@ -128,11 +149,19 @@ func (u *upgradeHarness) serverFlags() []string {
 	return []string{webhookHostsFlag(u.webhookAddress), "--raft-snapshot-commands=500", "--raft-heartbeat-ms=3000", "--raft-election-ms=3000", "--raft-lease-ms=3000"}
 }
 
-// swapBinary restarts a node with the other binary and makes it the leader. Every kind of edit is sent
-// during the swap, and again once the node leads.
+// swapBinary is replaceBinary with every kind of edit sent during the swap, and again once the node leads.
 func (u *upgradeHarness) swapBinary(t *testing.T, k int, forward bool) {
 	t.Helper()
-	edited := u.startEditClients(t)
+	edited := u.startEditClients(t, u.runningServers())
+	u.replaceBinary(t, k, forward)
+	edited()
+	u.sendAllEdits(t)
+	t.Logf("%s: forward %t, %d conversations after %v", u.servers[k].id, forward, u.writer.ackCount(), time.Since(u.startedAt).Round(time.Second))
+}
+
+// replaceBinary restarts a node with today's binary, or else with the release, and makes it the leader.
+func (u *upgradeHarness) replaceBinary(t *testing.T, k int, forward bool) {
+	t.Helper()
 	u.stopNode(t, k)
 	if forward {
 		u.servers[k].useBinary("")
@@ -141,9 +170,6 @@ func (u *upgradeHarness) swapBinary(t *testing.T, k int, forward bool) {
 	}
 	u.startNode(t, k)
 	transferLeadership(t, u.servers, k)
-	edited()
-	u.sendAllEdits(t)
-	t.Logf("%s: forward %t, %d conversations after %v", u.servers[k].id, forward, u.writer.ackCount(), time.Since(u.startedAt).Round(time.Second))
 }
 
 func (u *upgradeHarness) stopNode(t *testing.T, k int) {
@@ -196,7 +222,7 @@ func (u *upgradeHarness) wantRunning(t *testing.T) {
 func (u *upgradeHarness) sendAllEdits(t *testing.T) {
 	t.Helper()
 	for range *upgradeRounds {
-		u.startEditClients(t)()
+		u.startEditClients(t, u.runningServers())()
 	}
 	up := u.runningServers()
 	proposeAsNode(t, up, nodeOnlyCommands(t, up[0].nodeClient, fmt.Sprintf(".lap%d", u.rounds-1))...)
@@ -208,12 +234,11 @@ func (u *upgradeHarness) runningServers() []*testServer {
 	return slices.DeleteFunc(slices.Clone(u.servers), func(s *testServer) bool { return s.process == nil })
 }
 
-// startEditClients runs the script through all nodes concurrently. The returned function waits for the
+// startEditClients runs the script through the given nodes concurrently. The returned function waits for the
 // clients and checks their responses.
-func (u *upgradeHarness) startEditClients(t *testing.T) (wait func()) {
+func (u *upgradeHarness) startEditClients(t *testing.T, up []*testServer) (wait func()) {
 	t.Helper()
 	var running sync.WaitGroup
-	up := u.runningServers()
 	failed := make([]error, len(up))
 	for i := range up {
 		round := u.rounds + i

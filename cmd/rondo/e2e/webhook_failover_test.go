@@ -14,7 +14,7 @@ import (
 // TestWebhookFailover checks that a webhook gets every subscribed event, under one id and in order per
 // conversation, even though leaders are killed and its server sometimes fails.
 func TestWebhookFailover(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw" //nolint:gosec // the example of the Standard Webhooks
 	r := newWebhookReceiver(t, secret)

@@ -113,7 +113,7 @@ func setUpSalesForm(t *testing.T, c *testCluster, env ...string) (run func(line 
 // TestFormSetsTheOwnerInHubSpot follows three leads through an absence, a manual change, a leaver, a
 // failing receiver and the loss of the leader.
 func TestFormSetsTheOwnerInHubSpot(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	spec, specErr := openapi3.NewLoader().LoadFromFile(cmp.Or(os.Getenv("RONDO_TEST_HUBSPOT_SPEC"), "testdata/hubspot_upsert.yaml"))
 	template, err := templates.LoadReadyWithLinks("hubspot", "http://localhost:4600")

@@ -15,7 +15,7 @@ import (
 
 // A single node leads again before it has replayed its log, in which a webhook that is long deleted has a backlog.
 func TestReplayAfterACrashSendsNothing(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	var requests atomic.Int32
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))

@@ -95,7 +95,7 @@ func TestNormalizedFastPathMatchesLibrary(t *testing.T) {
 	settledOnes := 0
 	for region := range phonenumbers.GetSupportedRegions() {
 		for _, kind := range []phonenumbers.PhoneNumberType{phonenumbers.MOBILE, phonenumbers.FIXED_LINE} {
-			example := phonenumbers.GetExampleNumberForType(region, kind)
+			example := phonenumbers.GetExampleNumberForTypeInRegion(region, kind)
 			if example == nil {
 				continue
 			}

@@ -181,7 +181,7 @@ func TestBadCalendars(t *testing.T) {
 
 // TestRecurrenceWithoutOccurrencesIsBounded checks the limit on rules that scan all years in vain.
 func TestRecurrenceWithoutOccurrencesIsBounded(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	var events []string
 	for i := range 1000 {
 		events = append(events, fmt.Sprintf("DTSTART:20260101 RRULE:FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30;COUNT=%d", i+1))

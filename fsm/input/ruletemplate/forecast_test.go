@@ -157,6 +157,7 @@ func drawArrival(r *rand.Rand, id string) []fsm.Command {
 
 // TestForecastPredictsThePublishedRule plays the same arrival in two companies, of which one has published the draft.
 func TestForecastPredictsThePublishedRule(t *testing.T) {
+	tier.Require(t, tier.All)
 	moved, matched, doubted := 0, 0, 0
 	for _, seed := range tier.CoveringSeeds(600) {
 		r := rand.New(rand.NewPCG(seed, 0))

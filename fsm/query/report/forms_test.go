@@ -20,6 +20,7 @@ import (
 // TestFormsAreRoutedLikeMessages plays the same customers, work and setting changes on two states. In one the customers
 // write, and in the other they submit forms. The inboxes make the first assignee the owner, as a lead always does.
 func TestFormsAreRoutedLikeMessages(t *testing.T) {
+	tier.Require(t, tier.All)
 	reached := map[string]bool{}
 	for seed := range uint64(20) {
 		w := newTwins(t, tier.Seed()+seed)

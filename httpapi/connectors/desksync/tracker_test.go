@@ -9,6 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func forEachTracker(t *testing.T, test func(*trackerFixture)) {
@@ -60,6 +61,7 @@ func TestTrackerIsOnlyReadInCompareMode(t *testing.T) {
 }
 
 func TestTrackerWithSeveralPagesOfTickets(t *testing.T) {
+	tier.Require(t, tier.All)
 	forEachTracker(t, func(f *trackerFixture) {
 		const count = 105
 		f.connectTracker(store.AssignmentsWrite)
@@ -101,6 +103,7 @@ func TestRejectedReassignmentKeepsTheAssignee(t *testing.T) {
 
 // TestExpiredTokenClosesNothing has too few tickets for the rule about many that vanish together.
 func TestExpiredTokenClosesNothing(t *testing.T) {
+	tier.Require(t, tier.All)
 	test := func(f *trackerFixture) {
 		f.connectTracker(store.AssignmentsWrite)
 		f.createIssues(deskmock.Issue{IsPrivate: true}, deskmock.Issue{})
@@ -228,6 +231,7 @@ func TestGitHubRateLimitIsAwaited(t *testing.T) {
 
 // TestGitHubRequestsPerHour checks the figures in the manual.
 func TestGitHubRequestsPerHour(t *testing.T) {
+	tier.Require(t, tier.All)
 	runTracker(t, "github", func(f *trackerFixture) {
 		const quietHour, perHundredUsers, perTicket, tickets = 420, 12, 12, 20
 		f.connectTracker(store.AssignmentsWrite)

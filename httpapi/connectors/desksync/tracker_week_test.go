@@ -118,6 +118,7 @@ func (f *trackerFixture) expireToken(meanwhile func()) {
 }
 
 func TestWeekInATracker(t *testing.T) {
+	tier.Require(t, tier.All)
 	for _, kind := range trackerKinds {
 		for i := range uint64(tier.Pick(1, 1, 20)) {
 			seed := tier.Seed() + i

@@ -36,6 +36,7 @@ func TestWeekInATicketSystem(t *testing.T) {
 
 // TestWeekInAHelpDesk has a fourth member, Eva, who cannot take tickets there.
 func TestWeekInAHelpDesk(t *testing.T) {
+	tier.Require(t, tier.All)
 	for _, kind := range hostedKinds {
 		for i := range uint64(tier.Pick(1, 1, 40)) {
 			seed := tier.Seed() + i

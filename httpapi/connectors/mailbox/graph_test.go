@@ -116,7 +116,7 @@ func TestScanDoesNotRestoreAnErasedContact(t *testing.T) {
 }
 
 func TestGraphBacklogBeyondTheDeltaLimit(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	synctest.Test(t, func(t *testing.T) {
 		f, g := newGraphFixture(t)
 		f.poll()

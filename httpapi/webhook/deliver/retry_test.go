@@ -139,7 +139,7 @@ func TestEventBlockingTooManyIsGivenUpOnlyWhileOthersSucceed(t *testing.T) {
 }
 
 func TestPoisonEventsAtTheLimitDoNotStopOthers(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	runWithReceiver(t, rejectBad, func(d *fixture, _ *receiver) {
 		const poison = fsm.MaxDeliveries + 2
 		d.openMany("bad", poison, 0)

@@ -92,7 +92,7 @@ func TestCompareMatchesKnownResult(t *testing.T) {
 // TestComparisonSurvivesLostResponses uses a busy log, lost responses and rejections. The checks must pass,
 // the cluster's three teams must not affect each other, and a second run must give the same result.
 func TestComparisonSurvivesLostResponses(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	f, servers := startFakeCluster(t, 3)
 	f.loseResponse = func(n int) bool { return n < 900 && n%5 == 0 }
 	f.reject = func(n int) int {

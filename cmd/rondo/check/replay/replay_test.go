@@ -74,7 +74,7 @@ func runReplay(t *testing.T, o Options) (Report, string, error) {
 // applying the request, and briefly reject some requests. Nothing may be applied twice, and the checks must
 // pass.
 func TestReplaySurvivesLostResponses(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	f, servers := startFakeCluster(t, 3)
 	f.loseResponse = func(n int) bool { return n%3 == 0 }
 	f.reject = func(n int) int {

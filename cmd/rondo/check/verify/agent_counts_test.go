@@ -19,7 +19,7 @@ func countsEverything(store.InboxHandle, store.TeamHandle) bool { return true }
 // TestOwnTurnsAgree compares each agent's own report of a random history with their row in the turns
 // report, with the lists of entries, and with the verifier's counts.
 func TestOwnTurnsAgree(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	exercised := map[string]int{}
 	for _, seed := range tier.CoveringSeeds(8) {
 		l := newRandomWorkload(t, seed)

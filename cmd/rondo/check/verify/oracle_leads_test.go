@@ -9,11 +9,13 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	features "github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestOracleWithLeads adds forms, leads that stay open, late refunds, redistributions and silent
 // customers to the load. It fails if the seeds no longer reach one of salesFeatures.
 func TestOracleWithLeads(t *testing.T) {
+	tier.Require(t, tier.All)
 	regressions := []uint64{
 		52000017, // a message changes the age of a blocked escalation
 		52000029, // a queued contact is merged, and then gets another owner
@@ -79,6 +81,7 @@ func (l *randomWorkload) leadCommands() []fsm.Command {
 
 // TestOracleWithInboxLeads switches inboxes between the two ways of routing forms, and handles their leads like conversations.
 func TestOracleWithInboxLeads(t *testing.T) {
+	tier.Require(t, tier.All)
 	regressions := []uint64{
 		53000019,  // a load falls below the fewer_than of a blocked escalation
 		5043,      // a lead is reopened while its owner is absent

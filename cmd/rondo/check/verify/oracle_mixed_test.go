@@ -51,6 +51,7 @@ func TestOracleWithTickets(t *testing.T) {
 
 // TestOracleWithTicketsOfAbsentAgents mixes the two ways in which a message takes a ticket from its assignee.
 func TestOracleWithTicketsOfAbsentAgents(t *testing.T) {
+	tier.Require(t, tier.All)
 	regressions := []uint64{
 		52,      // a ticket is unassigned during an offer
 		129,     // an offer expires while a backlog holds a policy override
@@ -107,6 +108,7 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 
 // TestOracleAfterDwell switches dwell_seconds on and off in teams whose returning members go first.
 func TestOracleAfterDwell(t *testing.T) {
+	tier.Require(t, tier.All)
 	regressions := []uint64{
 		545,       // a new member leaves before their dwell time ends
 		5114,      // a conversation that was transferred while snoozed skips its former assignee when it wakes

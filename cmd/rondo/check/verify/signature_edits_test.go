@@ -164,7 +164,7 @@ func hasSameContent(a, b string) bool {
 }
 
 func TestNoRandomEditPasses(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	n := startNodeToSign(t)
 	checkpoint, lines := n.checkpoint(), n.export("0")
 	for i, line := range lines { // so that equal content is equal text

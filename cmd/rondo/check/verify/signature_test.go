@@ -64,7 +64,7 @@ func wantNodeScript(t *testing.T, key, checkpoint string, lines []string, want s
 // TestRandomHistoriesMatchTheirCheckpoints signs as the history grows and exports at its end, so a
 // leaf must not depend on when it is computed.
 func TestRandomHistoriesMatchTheirCheckpoints(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, seed := range []uint64{1, 3, 7} { // accounts and quotas, timers, leads
 		l := newRandomWorkload(t, seed)
 		n := startSigningNode(l.testCluster, new(keyring.Keyring), false)

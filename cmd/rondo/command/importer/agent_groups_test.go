@@ -77,6 +77,7 @@ func (n *testNode) rejectGroups() {
 var teamWarning = regexp.MustCompile(`.*\((team_unavailable|setting_without_effect)\)\n`)
 
 func TestGroupsOfAgentsGiveTheResultOfSingleRows(t *testing.T) {
+	tier.Require(t, tier.All)
 	const stored = `
 agents: {ann: {name: Ann Berg, email: ann@example.com}, gone: {name: Gus Gone, email: gone@example.com}}
 teams: {sales: {name: Sales, members: [{agent: ann}]}, empty: {name: Empty}}`

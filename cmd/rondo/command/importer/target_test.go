@@ -10,7 +10,7 @@ import (
 )
 
 func TestDryRunFallsBackToReads(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for name, batch := range map[string]http.HandlerFunc{
 		"rejecting proxy":      func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadRequest) },
 		"proxy needs a length": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusLengthRequired) },

@@ -125,7 +125,7 @@ func mayStay(at exportedField, earlier map[exportedField]any, said string) bool 
 
 // TestEarlierExportUndoesRandomEdits goes on until an export has undone a change of every field, and the addition of every kind.
 func TestEarlierExportUndoesRandomEdits(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	// Secrets are in no export, the first presence and force are not stored, and exports have no private views.
 	exempt := []string{"connector /secrets_from", "webhook /secret_from", "agent /initial_presence", "rule /force", "view /owner", "contact "}
 	missing := map[string]bool{}

@@ -51,7 +51,7 @@ func dropSummaryOfWaits(saved *store.State, tables map[string][]any) {
 // TestRestoreKeepsEveryRow restores snapshots that releases saved after every kind of command. Only the
 // rows that a new cluster replaces may differ: its nodes, and the record of the restore.
 func TestRestoreKeepsEveryRow(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	files, err := filepath.Glob("../../e2e/testdata/released/*.snapshot")
 	if err != nil || len(files) == 0 {
 		t.Fatal("there are no released snapshots", err)

@@ -184,6 +184,7 @@ func TestEncryptedBackup(t *testing.T) {
 // The log is that of the University of Padova, doi:10.4121/uuid:0c60edf1-6f83-4e75-9367-4c63b3e9d5bb. The
 // figures are those that rondo replay reports for it.
 func TestHelpDeskLogAgreesWithReplay(t *testing.T) {
+	tier.Require(t, tier.All)
 	for capacity, want := range map[int]string{40: "982 0s 18h 46m", 20: "3053 4h 19m"} {
 		c := runComparison(t, fmt.Sprintf("teams: {support: {capacity: {open: %d}}}", capacity), "--log", tier.HelpDeskLog(t), "--fixed-closing")
 		f := c.Columns.Draft
@@ -196,6 +197,7 @@ func TestHelpDeskLogAgreesWithReplay(t *testing.T) {
 
 // The calls are from the Technion's "Anonymous Bank" data set, by Ilan Guedj and Avishai Mandelbaum.
 func TestBankCallsPredictTheSecondWeek(t *testing.T) {
+	tier.Require(t, tier.All)
 	const secondWeek = "1999-02-08T00:00:00Z"
 	log, err := eventLogOptions{log: tier.BankCalls(t)}.readLog()
 	if err != nil {

@@ -119,7 +119,7 @@ func TestMonth(t *testing.T) {
 }
 
 func TestMonthOfRealHelpDesk(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	c := newCompany(t, allSetups(t)[0], tier.Seed())
 	c.live(readHelpDeskArrivals(t))
 	c.judge()

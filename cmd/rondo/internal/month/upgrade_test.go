@@ -20,7 +20,7 @@ const (
 // TestUpgradeMovesNothing runs each workplace at the newest release's level. At many moments, it compares a copy of the cluster that
 // finishes the upgrade with one that does not.
 func TestUpgradeMovesNothing(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	for _, w := range workplaces {
 		if w.isUpgraded || w.weeks > 5 {
 			continue
