@@ -267,6 +267,7 @@ func TestWrongGossipAddressesAreIgnored(t *testing.T) {
 // TestClonedMemberIsKeptOut runs a copy of a member's disk on another machine, with the same PID. While the
 // original responds, no node may switch to the copy.
 func TestClonedMemberIsKeptOut(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withCluster(t, 84, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		original := w.nodesExcept(leader)[0]
 		w.stop(original)

@@ -180,6 +180,7 @@ func TestMinorityDoesNotBootstrap(t *testing.T) {
 // TestOneNodeUnderTwoNamesIsNoQuorum checks that two of five machines do not bootstrap when a third's name
 // resolves to one of them. They report why until the third machine is up.
 func TestOneNodeUnderTwoNamesIsNoQuorum(t *testing.T) {
+	tier.Require(t, tier.CI)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()

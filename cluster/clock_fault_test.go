@@ -49,6 +49,7 @@ func TestTwoWrongClocksOfFive(t *testing.T) {
 // clocks and on one where one clock is an hour fast, one is an hour slow and one jumps around. Every decision
 // must be the same.
 func TestWallClocksDoNotAffectDecisions(t *testing.T) {
+	tier.Require(t, tier.CI)
 	var honest, skewClocks []string
 	synctest.Test(t, func(t *testing.T) { honest = runWorkloadAndListDecisions(t, func(*testCluster, int) {}) })
 	synctest.Test(t, func(t *testing.T) {

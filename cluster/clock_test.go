@@ -120,6 +120,7 @@ func TestSkewFromMedian(t *testing.T) {
 // TestNodeWithAWrongClock checks that such a node warns, is not ready and does not lead for long, and that it
 // does not affect cluster time.
 func TestNodeWithAWrongClock(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, skew := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(skew.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

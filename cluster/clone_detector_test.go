@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // cloneNode stops n and returns a machine with a copy of its disk at another address. Neither runs.
@@ -32,6 +33,7 @@ func (w *testCluster) awaitIdentityStatus(ctx context.Context, ok bool) {
 }
 
 func TestClonedClusterNeverTakesOver(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withCluster(t, 841, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		var copies []*simNode
 		var staging []Voter

@@ -8,11 +8,14 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestFollowerRespondsWithoutCommitDelay checks that on an idle cluster a follower responds without waiting
 // for Raft's next commit index update.
 func TestFollowerRespondsWithoutCommitDelay(t *testing.T) {
+	tier.Require(t, tier.CI)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 var (
@@ -64,6 +65,7 @@ func TestLeaderWithFullDiskTransfersLeadership(t *testing.T) {
 // TestWritesAreRejectedWhenQuorumDisksAreFull checks that every node definitely rejects new writes, while
 // vital commands and replays still succeed. All writes resume once there is space.
 func TestWritesAreRejectedWhenQuorumDisksAreFull(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withCluster(t, 72, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()

@@ -101,6 +101,7 @@ func TestSlowDisksElectALeader(t *testing.T) {
 
 // TestSilentLeaderIsReplacedInTime asserts, in virtual time, 300 ms of silence plus three round trips.
 func TestSilentLeaderIsReplacedInTime(t *testing.T) {
+	tier.Require(t, tier.CI)
 	const ms = time.Millisecond
 	for name, c := range map[string]struct {
 		regions []int

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestLeaderCutOff is the smallest end-to-end scenario: a command goes through a follower, the leader is
@@ -119,6 +120,7 @@ func TestLatestLeaderFailureIsInvestigated(t *testing.T) {
 // TestNextCandidateRunsWhenFirstLacksEntries checks that when the first candidate's log is too short to win,
 // the second runs without waiting for the heartbeat timeout.
 func TestNextCandidateRunsWhenFirstLacksEntries(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withSlowElectionCluster(t, 3, 85, func(ctx context.Context, w *testCluster, leader *simNode) {
 		others, term := w.nodesExcept(leader), leader.term()
 		w.net.CutOneWay(leader.name, others[0].name)

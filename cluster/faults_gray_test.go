@@ -128,6 +128,7 @@ func (w *testCluster) sampleWrites(ctx context.Context, duration, interval time.
 
 // TestReadyNodesServeWrites asserts the availability guarantee with its exact bound.
 func TestReadyNodesServeWrites(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, f := range grayFaults {
 		for _, seed := range tier.Seeds(10) {
 			t.Run(fmt.Sprint(f.name, "/", seed), func(t *testing.T) {

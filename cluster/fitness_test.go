@@ -144,6 +144,7 @@ func (b blockedDestinations) Probe(_ context.Context, name string) error {
 }
 
 func TestLeaderMovesToReachDestinations(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, c := range map[string]struct {
 		blocked   [3]blockedDestinations
 		want      string

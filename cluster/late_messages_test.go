@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // A scriptedPeer takes the place of a stopped node, so that a test decides what the one real node
@@ -176,6 +177,7 @@ func (p scriptedPeer) install(to *simNode, term uint64, s savedSnapshot) error {
 // The snapshot is older than the node's state. It ends either inside the node's log or before it. In both
 // cases the leader must be able to continue replicating after the snapshot.
 func TestLateSnapshotIsNotInstalled(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, writes := range map[string]int{"inside the log": 5, "before the log": 700} {
 		t.Run(name, func(t *testing.T) {
 			withCluster(t, 3204, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
@@ -259,6 +261,7 @@ func TestOneVotePerTermWhateverTheAddress(t *testing.T) {
 
 // Raft's pause between failed requests grows to 10 s. The outages end at different points of it.
 func TestReturningFollowerGetsEntriesAtOnce(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withCluster(t, 3207, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		n := w.nodesExcept(leader)[0]
 		for i, away := range []time.Duration{23 * time.Second, 27 * time.Second, 5 * time.Minute} {

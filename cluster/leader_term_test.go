@@ -31,6 +31,7 @@ func setUpWaitingQueue(ctx context.Context, w *testCluster) {
 // TestTimersFireWithoutACommand checks that the leader's own ticks fire timers on time, and that the next
 // leader continues them.
 func TestTimersFireWithoutACommand(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, failover := range map[string]bool{"one leader": false, "through a failover": true} {
 		t.Run(name, func(t *testing.T) {
 			withCluster(t, 51, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {

@@ -210,6 +210,7 @@ func TestTransfersAreSerialized(t *testing.T) {
 
 // TestEveryHandoverAvoidsAFaultyVoter gives the fault to the follower that would otherwise win: the nearer one, with the lower id.
 func TestEveryHandoverAvoidsAFaultyVoter(t *testing.T) {
+	tier.Require(t, tier.CI)
 	faults := map[string]func(*simNode){
 		"full disk":   func(n *simNode) { n.disk.SetSpace(memdisk.Space{Free: 1 << 20, Total: 100 << 30, Known: true}) },
 		"wrong clock": func(n *simNode) { n.skew.Store(int64(time.Hour)) },

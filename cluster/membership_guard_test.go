@@ -12,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // TestRemovalThatBreaksQuorumIsRejected checks that a removal that would leave too few healthy voters is
@@ -47,6 +48,7 @@ func TestRemovalThatBreaksQuorumIsRejected(t *testing.T) {
 // TestRemovedNodeDoesNotDisruptCluster removes a partitioned node. When it returns, it must learn of its
 // removal from the others, serve no requests and disrupt nothing, even after a restart.
 func TestRemovedNodeDoesNotDisruptCluster(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withCluster(t, 212, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		gone := w.nodesExcept(leader)[0]
 		w.net.Isolate(gone.name)
@@ -170,6 +172,7 @@ func TestMemberKeepsVoteAtNewAddress(t *testing.T) {
 // TestReplaceDeadNode removes a dead node and adds a new machine under a new ID. No request may fail
 // meanwhile.
 func TestReplaceDeadNode(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withGrowingCluster(t, 215, func(ctx context.Context, t *testing.T, w *testCluster) {
 		w.startEmptyNode("n2")
 		w.startEmptyNode("n3")

@@ -231,6 +231,7 @@ func (l *backgroundWriter) check(t *testing.T, s *store.State) {
 // TestNoPromotionBeforeNodeIsStable checks that a joining node is not promoted while it is behind, nor before
 // it has been stable for ten seconds.
 func TestNoPromotionBeforeNodeIsStable(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withGrowingCluster(t, 202, func(ctx context.Context, t *testing.T, w *testCluster) {
 		leader := w.nodes[0]
 		start := time.Now()
@@ -263,6 +264,7 @@ func TestNoPromotionBeforeNodeIsStable(t *testing.T) {
 // TestUnreachableJoiner checks that an unreachable node is rejected, or stays a non-voter if it disappears
 // after joining. The cluster keeps committing throughout.
 func TestUnreachableJoiner(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withGrowingCluster(t, 203, func(ctx context.Context, t *testing.T, w *testCluster) {
 		leader := w.nodes[0]
 		if _, err := leader.group().Members.Add(ctx, "n9", "n9"); errorCode(err) != CodeUnreachable {

@@ -166,6 +166,7 @@ func forEachCluster(nodes int, g groundTruth, voters nodeSet, firstKind int, yie
 }
 
 func TestPlannerAgainstBruteForce(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nodes := tier.Pick(5, 5, 7)
 	if raceEnabled {
 		nodes = 5

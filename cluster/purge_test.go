@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // isPurgedThrough reports whether a node says that it has purged through index, and checks that its
@@ -29,6 +30,7 @@ func isPurgedThrough(t *testing.T, n *simNode, index uint64) bool {
 // An idle cluster purges within the deadline, also on a read replica and on a node that restarts
 // more often than that. A node that was cut off purges when it returns.
 func TestPurgeByAge(t *testing.T) {
+	tier.Require(t, tier.CI)
 	withGrowingCluster(t, 71, func(ctx context.Context, t *testing.T, w *testCluster) {
 		const deadline = time.Minute
 		ctx, cancel := context.WithTimeout(ctx, 4*deadline)

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 func withSettledLeader(t *testing.T, size int, roundTrip time.Duration, test func(context.Context, *testCluster, *simNode)) {
@@ -34,6 +36,7 @@ func hasQuorumContact(n *simNode) bool {
 
 // TestHealthyLeaderKeepsQuorumContact loads a cluster whose disks are slow, and which has lost a voter if it can.
 func TestHealthyLeaderKeepsQuorumContact(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, c := range []struct {
 		size      int
 		roundTrip time.Duration

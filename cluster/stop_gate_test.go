@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // requestStops asks nodes to stop. The channel receives each node once it may.
@@ -70,6 +72,7 @@ func TestStopKeepsAQuorumWithAnUnhealthyVoter(t *testing.T) {
 }
 
 func TestStopDoesNotWaitInVain(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, c := range []struct {
 		name, sites    string
 		down, stopping []int

@@ -23,7 +23,7 @@ var (
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if tier.Current() < tier.All {
-		*seeds, *games = 1, 50
+		*seeds, *games = 1, 200
 		flag.Parse()
 	}
 	os.Exit(m.Run())
