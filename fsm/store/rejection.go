@@ -158,8 +158,7 @@ func FormatMessage(format string, args ...any) Message { return sentence.Format(
 // AsRejection returns the Rejection in err. Any other error is a bug in a command: it occurs on
 // every node, and is returned so that they stop.
 func AsRejection(err error) (*Rejection, error) {
-	var r *Rejection
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*Rejection](err); ok {
 		return r, nil
 	}
 	return nil, fmt.Errorf("command failed with an error that is not a rejection: %w", err)
