@@ -24,7 +24,8 @@ no|n|false|off|0|unchecked|nein|falsch|non|não
 `
 
 // tagsInCapitals are common language tags that look like region codes when they are written in capitals.
-var tagsInCapitals = unicode17.Fields(`AF-ZA AR-AE AR-EG AR-MA AR-SA BE-BY CA-ES DE-AT DE-CH DE-IT DE-LI DE-LU ES-419 ES-MX ES-PE ES-US ET-EE
+var tagsInCapitals = unicode17.Fields(`
+	AF-ZA AR-AE AR-EG AR-MA AR-SA BE-BY CA-ES DE-AT DE-CH DE-IT DE-LI DE-LU ES-419 ES-MX ES-PE ES-US ET-EE
 	FR-BE FR-CA FR-CH FR-LU FR-MA IT-CH MS-MY NL-BE PT-AO PT-BR RO-MD RU-BY RU-KZ RU-UA SL-SI SR-RS SV-FI SV-SE`)
 
 // ReadingTablesDigest identifies the words that the readings know, so that a test notices a change.

@@ -18,7 +18,7 @@ import (
 	"github.com/rondohq/rondo/scripts/tier"
 )
 
-var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often TestUpgradeAndRollback sends each kind of edit through each node, at each step of the upgrade")
+var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often each kind of edit is sent through each node, at each step of an upgrade")
 
 // TestUpgrade is the short form of TestUpgradeAndRollback. Only the first node is rolled back, and every kind of edit is
 // sent once through each version while the other one leads.
@@ -156,7 +156,8 @@ func (u *upgradeHarness) swapBinary(t *testing.T, k int, forward bool) {
 	u.replaceBinary(t, k, forward)
 	edited()
 	u.sendAllEdits(t)
-	t.Logf("%s: forward %t, %d conversations after %v", u.servers[k].id, forward, u.writer.ackCount(), time.Since(u.startedAt).Round(time.Second))
+	elapsed := time.Since(u.startedAt).Round(time.Second)
+	t.Logf("%s: forward %t, %d conversations after %v", u.servers[k].id, forward, u.writer.ackCount(), elapsed)
 }
 
 // replaceBinary restarts a node with today's binary, or else with the release, and makes it the leader.
