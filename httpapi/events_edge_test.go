@@ -192,7 +192,7 @@ func (w *streamReader) nextIDs(n int) (ids []string) {
 // TestEventsSlowReader checks that a client that does not read is dropped, and that it delays neither
 // writes nor other clients.
 func TestEventsSlowReader(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)
 	registry := prometheus.NewRegistry()

@@ -111,7 +111,7 @@ func TestRateLimitIsPerToken(t *testing.T) {
 
 // TestNeverRateLimited checks that operators, probes and heartbeats are served at any request rate.
 func TestNeverRateLimited(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	g, _ := newRateLimitedAPI(t, &ratelimit.Rate{PerSecond: 1})
 	for _, rt := range routes {
 		if rt.Path == "/v1/cluster/snapshot" || rt.Path == "/metrics" || rt.IsWrite() && rt.Kind != rest.KindHeartbeat {

@@ -152,7 +152,7 @@ func readWholeStream(t *testing.T, m *fakeCluster, query string) (events []deliv
 // TestWebhooksAgreeWithTheStream delivers to slow, flaky and absent receivers, and to one that rejects a
 // single event, while the leader changes.
 func TestWebhooksAgreeWithTheStream(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	for _, seed := range tier.Seeds(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { synctest.Test(t, func(t *testing.T) { compareWebhooksWithStream(t, seed) }) })
