@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/scripts/released"
@@ -10,6 +12,16 @@ import (
 func TestVersionNumberFollowsTheNewestRelease(t *testing.T) {
 	if want := fmt.Sprintf("0.%d.0", len(released.Releases)+1); versionNumber != want {
 		t.Errorf("versionNumber is %s: set it to %s and run scripts/generate", versionNumber, want)
+	}
+}
+
+func TestChartHasTheVersionNumber(t *testing.T) {
+	chart, err := os.ReadFile("../../deploy/chart/Chart.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := fmt.Sprintf("\nversion: %s\nappVersion: %[1]s\n", versionNumber); !strings.Contains(string(chart), want) {
+		t.Errorf("Chart.yaml lacks %q: run scripts/generate", want)
 	}
 }
 
