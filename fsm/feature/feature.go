@@ -369,24 +369,10 @@ const (
 	SkipCostsOneTurn Feature = 14 // In the shared ring, a skipping member earns their part of the turn that a colleague takes instead.
 )
 
-// Level 17: shares.
-const (
-	UsualShares Feature = 17 // A member who is added without a weight gets the team's most common one.
-)
-
 // Level 14: bots.
 const (
 	LastAssigneeSkipsBots Feature = 14 // A bot is a last assignee only as a team member, also at a reopening.
 	HandoffsAvoidBot      Feature = 14 // After a handoff, the rotation prefers anyone else to the bot.
-)
-
-// Level 17: bots.
-const (
-	PeopleTakeOver    Feature = 17 // A person's claim or reply takes a pending conversation from its bot.
-	TransfersHandOff  Feature = 17 // A request that transfers a pending conversation also hands it off.
-	BotsLetGo         Feature = 17 // A bot cannot close or move a conversation that has passed from it to people.
-	SilentBotsHandOff Feature = 17 // A bot's first message is noted, after which its unanswered customers go to people.
-	FullBotsBypassed  Feature = 17 // An inbox's bot gets no new conversation at its own limit.
 )
 
 // Level 15: qualifying a contact.
@@ -401,37 +387,10 @@ const (
 	FormMissesRecorded Feature = 15 // A lead's decision lists the rules that its form did not match.
 )
 
-// Level 17: large teams.
-const (
-	BudgetCountsMembers Feature = 17 // An entry's budget counts the members that it visits in a large team.
-	RoutesWaitForSteps  Feature = 17 // Without steps, a direct route leaves an agent's slots to the conversations that are ahead.
-)
-
 // Level 15: tickets.
 const (
 	TicketAccounts   Feature = 15 // The leader reports who can have a ticket at any help desk, and which tickets were handed back.
 	ReturnsAreSynced Feature = 15 // A return to the agent of the last sync requests another sync.
-)
-
-// Level 17: forms that fail a CAPTCHA.
-const (
-	CaptchasKeepLeads Feature = 17 // Nodes report which tokens pass, and a rejected form is set aside with its answers.
-)
-
-// Level 16: shared mailboxes, chats and junk.
-const (
-	QuickAnswers     Feature = 16 // In a chat in which a person has just replied, a quick answer is no greeting.
-	BlockedDoNotWait Feature = 16 // The conversations of a blocked contact do not wait, until the contact is unblocked.
-	WebsiteRequests  Feature = 16 // Connectors report the emails that a website sends for its visitors.
-	JunkFolders      Feature = 16 // Mailboxes report the emails that are moved to the junk folder.
-	Captchas         Feature = 16 // A form connector can require a CAPTCHA, and nodes report what they know of it.
-)
-
-// Level 17: undo.
-const (
-	JunkUndoRestores Feature = 17 // Undoing junk counts a refunded turn again, and returns a queued customer to their place.
-	UndoUncounts     Feature = 17 // Undoing an assignment that used no turn takes it off the agent's quota and total.
-	AgentsUndo       Feature = 17 // For a minute, an agent can undo their own claim, assignment or transfer.
 )
 
 // Level 15: what connectors take in.
@@ -453,14 +412,13 @@ const (
 	LateOpeningsWait      Feature = 15 // A queue does not alert shortly before a shift, if those on the current one are on time off.
 )
 
-// Level 17: access that was taken away stays away.
+// Level 16: shared mailboxes, chats and junk.
 const (
-	TokensFollowCreators  Feature = 17 // A token's secret records the admin who got it, and depends on that admin's rights.
-	OmissionsKeep         Feature = 17 // Nodes say that a PUT has omitted an inbox's access list or a contact's block.
-	ExplicitAgentRestores Feature = 17 // A deleted agent's id restores the agent only if the command says so.
-	RestoredInboxesKeep   Feature = 17 // An inbox that takes a deleted one's id admits nobody whom the deleted one did not.
-	RestrictedAnswersStay Feature = 17 // The answers sent to an inbox with an access list are not copied to the contact.
-	RejectedAgentsSitOut  Feature = 17 // An agent whom the issuer does not admit gets no conversations and no notifications.
+	QuickAnswers     Feature = 16 // In a chat in which a person has just replied, a quick answer is no greeting.
+	BlockedDoNotWait Feature = 16 // The conversations of a blocked contact do not wait, until the contact is unblocked.
+	WebsiteRequests  Feature = 16 // Connectors report the emails that a website sends for its visitors.
+	JunkFolders      Feature = 16 // Mailboxes report the emails that are moved to the junk folder.
+	Captchas         Feature = 16 // A form connector can require a CAPTCHA, and nodes report what they know of it.
 )
 
 // Level 16: single sign-on.
@@ -492,6 +450,63 @@ const (
 	BreachNoticesAreLimited Feature = 16 // A supervisor is notified of a team's breaches at most twice an hour.
 )
 
+// Level 16: time off.
+const (
+	HandOversRetry           Feature = 16 // An unseen request stays until someone at work can take it, and moves then.
+	UnseenLeadsTakeOwnership Feature = 16 // A first lead that a long time off passes on takes its ownership along.
+	MovesAreEmailed          Feature = 16 // Where replies are not seen, notifiers tell an agent that they have lost a customer.
+	ShiftsCountAfterHours    Feature = 16 // An agent on shift attends to requests after office hours, except on a closed date.
+	SummariesFollowWork      Feature = 16 // A late notice sends a summary at once, and a plain Away only after two working days.
+	FullDeputiesYield        Feature = 16 // If a deputy's own work fills their slots, the absent agent's reservations are served again.
+)
+
+// Level 16: references that have become invalid.
+const (
+	HeldReferencesStay Feature = 16 // An edit may keep a deleted owner, inbox or team, or a bot that is no longer one.
+)
+
+// Level 17: shares.
+const (
+	UsualShares Feature = 17 // A member who is added without a weight gets the team's most common one.
+)
+
+// Level 17: bots.
+const (
+	PeopleTakeOver    Feature = 17 // A person's claim or reply takes a pending conversation from its bot.
+	TransfersHandOff  Feature = 17 // A request that transfers a pending conversation also hands it off.
+	BotsLetGo         Feature = 17 // A bot cannot close or move a conversation that has passed from it to people.
+	SilentBotsHandOff Feature = 17 // A bot's first message is noted, after which its unanswered customers go to people.
+	FullBotsBypassed  Feature = 17 // An inbox's bot gets no new conversation at its own limit.
+)
+
+// Level 17: large teams.
+const (
+	BudgetCountsMembers Feature = 17 // An entry's budget counts the members that it visits in a large team.
+	RoutesWaitForSteps  Feature = 17 // Without steps, a direct route leaves an agent's slots to the conversations that are ahead.
+)
+
+// Level 17: forms that fail a CAPTCHA.
+const (
+	CaptchasKeepLeads Feature = 17 // Nodes report which tokens pass, and a rejected form is set aside with its answers.
+)
+
+// Level 17: undo.
+const (
+	JunkUndoRestores Feature = 17 // Undoing junk counts a refunded turn again, and returns a queued customer to their place.
+	UndoUncounts     Feature = 17 // Undoing an assignment that used no turn takes it off the agent's quota and total.
+	AgentsUndo       Feature = 17 // For a minute, an agent can undo their own claim, assignment or transfer.
+)
+
+// Level 17: access that was taken away stays away.
+const (
+	TokensFollowCreators  Feature = 17 // A token's secret records the admin who got it, and depends on that admin's rights.
+	OmissionsKeep         Feature = 17 // Nodes say that a PUT has omitted an inbox's access list or a contact's block.
+	ExplicitAgentRestores Feature = 17 // A deleted agent's id restores the agent only if the command says so.
+	RestoredInboxesKeep   Feature = 17 // An inbox that takes a deleted one's id admits nobody whom the deleted one did not.
+	RestrictedAnswersStay Feature = 17 // The answers sent to an inbox with an access list are not copied to the contact.
+	RejectedAgentsSitOut  Feature = 17 // An agent whom the issuer does not admit gets no conversations and no notifications.
+)
+
 // Level 17: an escalation ends with an answer or an alert.
 const (
 	NextRepeats        Feature = 17 // Where replies are reported, `next` runs for each silent assignee, and never returns to one.
@@ -505,26 +520,11 @@ const (
 	ImpliedReadings  Feature = 17 // A comparison without read_as also reads numbers, languages and countries as people write them.
 )
 
-// Level 16: time off.
-const (
-	HandOversRetry           Feature = 16 // An unseen request stays until someone at work can take it, and moves then.
-	UnseenLeadsTakeOwnership Feature = 16 // A first lead that a long time off passes on takes its ownership along.
-	MovesAreEmailed          Feature = 16 // Where replies are not seen, notifiers tell an agent that they have lost a customer.
-	ShiftsCountAfterHours    Feature = 16 // An agent on shift attends to requests after office hours, except on a closed date.
-	SummariesFollowWork      Feature = 16 // A late notice sends a summary at once, and a plain Away only after two working days.
-	FullDeputiesYield        Feature = 16 // If a deputy's own work fills their slots, the absent agent's reservations are served again.
-)
-
 // Level 17: time off and connectors.
 const (
 	TimeOffStays        Feature = 17 // Plans add up, and a shorter or open-ended absence leaves time off and its deputy in force.
 	ConnectorsHoldInbox Feature = 17 // An inbox that a connector uses cannot be deleted.
 	LearnedNumbers      Feature = 17 // A new Twilio connector learns its account and numbers from deliveries.
-)
-
-// Level 16: references that have become invalid.
-const (
-	HeldReferencesStay Feature = 16 // An edit may keep a deleted owner, inbox or team, or a bot that is no longer one.
 )
 
 // Level 17: queue order.
