@@ -152,7 +152,8 @@ func TestReviewKeepsStepBudgetAndOrder(t *testing.T) {
 // random change, it routes every reserved conversation again on a copy, which must reserve it for the same agent.
 func TestWaitingAgreesWithRouting(t *testing.T) {
 	compared := 0
-	for _, seed := range tier.CoveringSeeds(tier.Pick(4, 4, 100)) {
+	few := tier.CoveringSeeds(4)
+	for _, seed := range tier.Pick(few, few, tier.Seeds(100)) {
 		h := newOwnerOutsideTeamHarness(t, store.MaxFeatureLevel)
 		h.mustApply(PutAgent{ID: "cho", Name: "Cho"})
 		random := rand.New(rand.NewPCG(seed, 0))
