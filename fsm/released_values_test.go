@@ -20,7 +20,7 @@ import (
 // a value at a released feature level if and only if that release's own validation accepted it.
 // Otherwise the nodes of a cluster disagree about the command during a rolling upgrade.
 func TestReleasedValues(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	newest := uint32(released.Newest().FeatureLevel)
 	var logs []recordedLog
 	accepted := map[string]uint32{}

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7"
+
+	"github.com/rondohq/rondo/scripts/tier"
 )
 
 // bucketBehindProxy returns the test's destination, reached through a proxy. The proxy forwards every request
@@ -71,6 +73,7 @@ func incompleteUploads(t *testing.T, p *Destination) (keys []string) {
 // TestUploadToObjectLockStorage covers Object Lock, which rejects uploads without a checksum, and storage
 // that cannot copy. The object that is read back is the one that is kept, and its checksum file comes last.
 func TestUploadToObjectLockStorage(t *testing.T) {
+	tier.Require(t, tier.All)
 	requests := make(chan string, 100)
 	p := bucketBehindProxy(t, func(w http.ResponseWriter, r *http.Request) bool {
 		requests <- r.Method + " " + r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:]

@@ -25,7 +25,7 @@ type conformanceReport struct {
 // TestConformance runs the whole shipped suite against three nodes, several cases at a time, and checks
 // what it leaves behind.
 func TestConformance(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	c := startDevCluster(t)
 	report := runConformance(t, c, "--parallel", "4")

@@ -123,7 +123,7 @@ func (j joinMachine) credentials() *tlsfiles.Credentials {
 // TestInitAndJoin follows a cluster from rondo init through the loss of its first machine to a
 // recovery and a restore.
 func TestInitAndJoin(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	all := newJoinMachines(t, 5)
 	n1, n2, n3, n4, other := all[0], all[1], all[2], all[3], all[4]

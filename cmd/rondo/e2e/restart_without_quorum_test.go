@@ -16,7 +16,7 @@ import (
 // TestRestartWithoutAQuorum restarts a node that has no snapshot and cannot replay its log. The
 // node must still require a token, and accept the tokens that could monitor it before.
 func TestRestartWithoutAQuorum(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	all := newTestServers(t, 2)

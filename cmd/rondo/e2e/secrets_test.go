@@ -29,7 +29,7 @@ func plantedWordFragment(word string) string {
 // TestSecretsDoNotLeak runs a server with planted secrets wherever a client or an operator can enter text,
 // and searches for them in all output that others can see.
 func TestSecretsDoNotLeak(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	acquireClusterSlot(t)
 	words := map[string]string{}

@@ -11,7 +11,7 @@ import (
 // TestWorkedExample checks that the worked example, the API's first contract, holds exactly, whichever node
 // of a new cluster it starts on.
 func TestWorkedExample(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	for i, name := range []string{"n1", "n2", "n3"} {
 		t.Run(name, func(t *testing.T) {
