@@ -91,8 +91,7 @@ func (in *snapshotReader) readHeader() (SnapshotHeader, error) {
 }
 
 func (in *snapshotReader) wrapError(part string) error {
-	var newer *cbor.UnknownFieldError
-	if errors.As(in.err, &newer) {
+	if _, ok := errors.AsType[*cbor.UnknownFieldError](in.err); ok {
 		return fmt.Errorf("read %s: %w: written by a newer version; upgrade this binary: %w", part, in.err, ErrSnapshot)
 	}
 	return fmt.Errorf("read %s: %w: %w", part, in.err, ErrSnapshot)
