@@ -63,7 +63,11 @@ func foldRune(r rune) rune {
 }
 
 // IsControl is unicode.IsControl.
-func IsControl(r rune) bool { return 0 <= r && r < 0x20 || 0x7f <= r && r < 0xa0 }
+func IsControl(r rune) bool {
+	isC0 := 0 <= r && r < 0x20
+	isDeleteOrC1 := 0x7f <= r && r < 0xa0
+	return isC0 || isDeleteOrC1
+}
 
 // IsSpace is unicode.IsSpace.
 func IsSpace(r rune) bool {

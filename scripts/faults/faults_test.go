@@ -42,13 +42,13 @@ func TestSelectFaults(t *testing.T) {
 		{name: "stale read", test: []string{"./cluster/wire"}},
 	}
 	for _, c := range []struct {
-		wanted selection
+		wanted faultFilter
 		want   string
 	}{
-		{selection{}, "lost write, lost turn, stale read"},
-		{selection{words: []string{"lost"}}, "lost write, lost turn"},
-		{selection{packages: []string{"./cluster", "./httpapi"}}, "lost write"},
-		{selection{onlyInMergeCheck: true}, "lost write"},
+		{faultFilter{}, "lost write, lost turn, stale read"},
+		{faultFilter{words: []string{"lost"}}, "lost write, lost turn"},
+		{faultFilter{packages: []string{"./cluster", "./httpapi"}}, "lost write"},
+		{faultFilter{onlyInMergeCheck: true}, "lost write"},
 	} {
 		var names []string
 		for _, f := range selectFaults(all, c.wanted) {

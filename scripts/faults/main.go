@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// A selection narrows the faults. Its zero value selects all.
-type selection struct {
+// A faultFilter says which faults to run. Its zero value selects all.
+type faultFilter struct {
 	words            []string // a fault's name must contain one
 	packages         []string // a fault's test must be in one
 	onlyInMergeCheck bool
@@ -29,14 +29,14 @@ func main() {
 	onlyInMergeCheck := flag.Bool("ci", false, "run only the faults that the merge check must catch")
 	packages := flag.String("packages", "", "run only the faults whose tests are in these packages, separated by spaces")
 	flag.Parse()
-	wanted := selection{words: flag.Args(), packages: strings.Fields(*packages), onlyInMergeCheck: *onlyInMergeCheck}
+	wanted := faultFilter{words: flag.Args(), packages: strings.Fields(*packages), onlyInMergeCheck: *onlyInMergeCheck}
 	if err := run(*listOnly, *alone, wanted); err != nil {
 		fmt.Fprintln(os.Stderr, "faults:", err)
 		os.Exit(1)
 	}
 }
 
-func run(listOnly, alone bool, wanted selection) error {
+func run(listOnly, alone bool, wanted faultFilter) error {
 	all, err := parseFaults(faultsText)
 	if err != nil {
 		return err
@@ -84,7 +84,7 @@ func run(listOnly, alone bool, wanted selection) error {
 	return nil
 }
 
-func selectFaults(all []fault, wanted selection) (selected []fault) {
+func selectFaults(all []fault, wanted faultFilter) (selected []fault) {
 	for _, f := range all {
 		isNamed := len(wanted.words) == 0 || slices.ContainsFunc(wanted.words, func(word string) bool { return strings.Contains(f.name, word) })
 		isInPackages := len(wanted.packages) == 0 || slices.Contains(wanted.packages, f.test[0])

@@ -16,7 +16,7 @@ import (
 // maxLines is the longest file that a person can still be expected to read.
 const maxLines = 1100
 
-// sampleStep is a prime, so that the sample keeps in step with no dimension and meets all of their values.
+// sampleStep is a prime. A step that shared a factor with a dimension's size would never reach some of its values.
 const sampleStep = 23
 
 // A Table declares what to vary, what to record and what must always hold.
@@ -144,7 +144,7 @@ type assertionResult struct {
 	firstBroken     string
 }
 
-// playEvery plays one in each step possible combinations. The recording has the others as impossible.
+// playEvery plays every step-th possible combination. The recording marks the others as impossible.
 func playEvery(t *testing.T, step int, table Table, play func(Combination) Outcomes) (recording, []assertionResult) {
 	t.Helper()
 	s, err := newSpace(table.Dimensions, table.Impossible)
