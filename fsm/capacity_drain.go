@@ -137,10 +137,7 @@ func (tx *Tx) serveHeldBackConversation(team store.TeamHandle, c *store.Conversa
 	}
 	tx.updateEligibility(other, m, a)
 	if ch := pickNext(tx.State, other, &row); ch.Found {
-		was := tx.servesHeldBack
-		tx.servesHeldBack = true
-		tx.serveEarliest(other, row, ch, trigger)
-		tx.servesHeldBack = was
+		tx.within(ownServesHeldBack, frame{servesHeldBack: true}, func() { tx.serveEarliest(other, row, ch, trigger) })
 	}
 	if m, _ = tx.Members.Lookup(other.Handle, agent); m.Allowance > 0 || !drained {
 		tx.serveQueueLater(other.Handle) // the agent may still be eligible there
@@ -175,21 +172,21 @@ func (tx *Tx) assignReservedInOrder(c *store.Conversation, agent store.AgentHand
 // conversations that c must not displace, as far as the entry has steps, and reports whether it
 // served any.
 func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	was := tx.routing
-	tx.routing = c.Handle
-	for {
-		named := tx.firstNamedNeedingSlot(team, c, agent)
-		if named.conversation == nil && tx.firstHeldBackConversation(team, c, agent) == 0 || !tx.spendBudgetStep() {
-			break
+	tx.within(ownRouting, frame{routing: c.Handle}, func() {
+		for {
+			named := tx.firstNamedNeedingSlot(team, c, agent)
+			isNobodyAhead := named.conversation == nil && tx.firstHeldBackConversation(team, c, agent) == 0
+			if isNobodyAhead || !tx.spendBudgetStep() {
+				return
+			}
+			if named.conversation != nil {
+				tx.serveInOrder(named, store.QueueResumed)
+			} else {
+				tx.serveHeldBackConversation(team, c, agent, store.QueueResumed)
+			}
+			served = true
 		}
-		if named.conversation != nil {
-			tx.serveInOrder(named, store.QueueResumed)
-		} else {
-			tx.serveHeldBackConversation(team, c, agent, store.QueueResumed)
-		}
-		served = true
-	}
-	tx.routing = was
+	})
 	return served
 }
 

@@ -47,7 +47,7 @@ func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {
 func (tx *Tx) startWrapUp(team store.Team, handle store.AgentHandle) {
 	agent, ok := tx.Agents.GetUnlessRemoved(handle)
 	untilMs := tx.NowMs + team.WrapUpMs
-	if !ok || agent.Kind == store.Bot || tx.rules.current != nil || untilMs <= agent.WrapUpMs || tx.isCalledByPeerOf(team, handle) {
+	if !ok || agent.Kind == store.Bot || tx.rule != nil || untilMs <= agent.WrapUpMs || tx.isCalledByPeerOf(team, handle) {
 		return
 	}
 	tx.Timers.Delete(agent.WrapUpTimer())

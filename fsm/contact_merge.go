@@ -177,10 +177,10 @@ func (tx *Tx) runJobNow(c store.Job) {
 		return
 	}
 	c, _ = tx.Jobs.Get(c.Key())
-	actor, via, was := tx.actor, tx.via, tx.commandState
-	for tx.stepContactJob(&c) {
-	}
-	tx.actor, tx.via, tx.commandState = actor, via, was
+	tx.within(ownActor|ownCommand, tx.frame, func() {
+		for tx.stepContactJob(&c) {
+		}
+	})
 }
 
 // runContactJob runs a contact job for as long as the entry has steps.
@@ -263,14 +263,13 @@ func (tx *Tx) applyPendingContactJobs(c store.Conversation) (left bool) {
 		if !pending || kind == store.JobLeads && !c.Lead {
 			continue
 		}
-		actor, via, was := tx.actor, tx.via, tx.commandState
-		tx.actor, tx.via, tx.commandState = job.Actor, job.Via, commandState{triggerOverride: job.Trigger}
-		if kind == store.JobBlocked {
-			tx.closeIfBlocked(c)
-		} else {
-			left = tx.moveToOwnerForJob(job, c)
-		}
-		tx.actor, tx.via, tx.commandState = actor, via, was
+		tx.within(ownActor|ownCommand, frame{actor: job.Actor, via: job.Via, triggerOverride: job.Trigger}, func() {
+			if kind == store.JobBlocked {
+				tx.closeIfBlocked(c)
+			} else {
+				left = tx.moveToOwnerForJob(job, c)
+			}
+		})
 		if row, _ := tx.Conversations.Get(c.Handle); left || row.Assignment.State != store.StateWaiting {
 			return true
 		}

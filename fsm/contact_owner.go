@@ -253,7 +253,7 @@ func (tx *Tx) transferLostOwnership(rec *store.Record, c *store.Conversation) {
 
 // isEscalationDecision reports whether d was made by an escalation step or by a no_reply rule.
 func (tx *Tx) isEscalationDecision(d *store.Decision) bool {
-	exec := tx.rules.current
+	exec := tx.rule
 	return d.Trigger == store.ConversationEscalated || exec != nil && exec.rule.Live != nil && exec.rule.Live.On.On == store.OnNoReply
 }
 

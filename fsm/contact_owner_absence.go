@@ -23,7 +23,7 @@ func (tx *Tx) isCausedByAbsence(d *store.Decision, c *store.Conversation) bool {
 	case store.AgentReleased, store.ConversationReturned, store.PresenceChanged, store.ShiftEnded, store.ScheduleClosed:
 		return true
 	default:
-		isRoutedByRule := tx.rules.current != nil && !tx.isHandover(d, c)
+		isRoutedByRule := tx.rule != nil && !tx.isHandover(d, c)
 		isAutomatic := tx.message.isMergedForm || tx.isEscalationDecision(d) || isRoutedByRule
 		return isAutomatic && !tx.AttendsRequests(tx.Agents.Find(d.PreviousAssignee), c.Assignment.Team)
 	}

@@ -77,7 +77,7 @@ func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.Status == store.StatusOpen:
 		return store.Result{}, store.Reject(store.AlreadyOpen, "conversation %q is already open", row.ID)
-	case tx.rules.current == nil && isReopenableSubmission(tx.State, &row):
+	case tx.rule == nil && isReopenableSubmission(tx.State, &row):
 		return tx.reopenSubmission(row)
 	case row.IsStandaloneLead() && !isReopenableLead(tx.State, row):
 		return store.Result{}, rejectIfLead(row)

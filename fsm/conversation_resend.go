@@ -92,16 +92,19 @@ type activeResend struct {
 	hasNewerOwner bool
 }
 
-func (c ResendRequest) apply(tx *Tx) (store.Result, error) {
+func (c ResendRequest) apply(tx *Tx) (result store.Result, err error) {
 	request := c.decodeRequest()
 	if err := tx.authorize(request); err != nil {
 		return store.Result{}, err
 	}
-	actor, via := tx.actor, tx.via
-	defer func() { tx.actor, tx.via, tx.resend = actor, via, nil }()
-	tx.actor, tx.via = resendPrincipal, ""
 	tx.resend = newActiveResend(tx.State, request, c.Outcome)
+	tx.within(ownActor, frame{actor: resendPrincipal}, func() { result, err = c.execute(tx, request) })
+	tx.resend = nil
+	return result, err
+}
 
+// execute applies the request, and then restores its lost outcome.
+func (c ResendRequest) execute(tx *Tx, request Command) (store.Result, error) {
 	first := store.RecordID{Index: tx.Index, N: tx.records}
 	result, err := tx.executeCommand(c.Request.Kind, request, Precondition{})
 	if err != nil || tx.records == first.N || result.Warnings&store.WarnContactBlocked != 0 {

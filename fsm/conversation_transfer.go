@@ -101,7 +101,7 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	// A rule only chooses the team for a later handoff, because it would otherwise bypass the bot for every customer.
-	mayHandOff := tx.rules.current == nil && tx.Has(feature.TransfersHandOff)
+	mayHandOff := tx.rule == nil && tx.Has(feature.TransfersHandOff)
 	if row.Status == store.StatusPending && mayHandOff {
 		return c.handOff(tx, row, team)
 	}

@@ -52,7 +52,7 @@ func (tx *Tx) isTransfer(d *store.Decision, c *store.Conversation) bool {
 	if staysWithAssignee || !isInDialogue {
 		return false
 	}
-	if exec := tx.rules.current; exec != nil && c.Handle == tx.subject {
+	if exec := tx.rule; exec != nil && c.Handle == tx.subject {
 		followsSilence := exec.rule.Live != nil && exec.rule.Live.On.On == store.OnCustomerSilent
 		return !followsSilence && !isAbsenceTrigger(exec.run.Trigger)
 	}

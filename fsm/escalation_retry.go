@@ -227,18 +227,23 @@ func (tx *Tx) retryEscalationInOrder(m match, replacesTurn bool, trigger store.E
 	if !replacesTurn && nextRetryAllowanceMs(plan.team) <= tx.NowMs {
 		tx.spendRetryAllowance(plan.team)
 	}
-	command, actor, via, rule := tx.commandState, tx.actor, tx.via, tx.rules.current
-	tx.resetCommandState()
-	tx.actor, tx.via, tx.rules.current = timerPrincipal, "", nil
-	step := plan.team.Escalations[plan.number-1] // the plan may name a deputy instead
-	tx.unblockStep(&c, step)
-	c.Escalation.DueMs = 0
-	tx.runEscalationPlan(&c, plan)
-	tx.actor, tx.via = actor, via
-	if tx.routing == 0 { // the former assignee's verdicts do not show the freed slot yet, so the caller could give it away out of order
-		tx.fillFreedSlots()
-	}
-	tx.commandState, tx.rules.current = command, rule
+	tx.runEscalationRetry(func() {
+		step := plan.team.Escalations[plan.number-1] // the plan may name a deputy instead
+		tx.unblockStep(&c, step)
+		c.Escalation.DueMs = 0
+		tx.runEscalationPlan(&c, plan)
+	})
+}
+
+// runEscalationRetry runs retry as its timer would, and then refills the slot that it has freed. The former assignee's verdicts
+// do not show that slot yet, so the caller could give it away out of order.
+func (tx *Tx) runEscalationRetry(retry func()) {
+	tx.within(ownRule|ownCommand, frame{}, func() {
+		tx.within(ownActor, frame{actor: timerPrincipal}, retry)
+		if tx.routing == 0 {
+			tx.fillFreedSlots()
+		}
+	})
 }
 
 // unblockStep makes a step of c pending again, in a new copy of c.Escalation. The caller stores c.

@@ -61,6 +61,9 @@ func (k *routingChecker) checkEntry() error {
 	if tx.hasConfigurationChanges() || len(tx.Changes().Members)+len(tx.freedSlots) > 0 || tx.hasConversationsToReview() {
 		k.report("unsettled write: it was made after the last unit of work")
 	}
+	if tx.isNested() {
+		k.report("unbalanced frame: a rule or a yield outlasts the entry")
+	}
 	for _, former := range tx.Changes().FormerOwners {
 		k.report("unpublished owner: contact %d changed its owner without an event", former.Contact)
 	}

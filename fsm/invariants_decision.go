@@ -77,7 +77,7 @@ func (k *routingChecker) checkNamedRecipient(c *store.Conversation, d *store.Dec
 	s := k.tx.State
 	direct := directAssignment{route: routeOfDecision(d), conversation: c, team: c.Assignment.Team, agent: d.Assignee, waiveOptional: true}
 	failed := direct.failedChecks(s) &^ checkLimits
-	if d.Kind == store.DecidedOwner && k.tx.rules.current != nil && namesOwner(bodyOfRun(s, k.tx.rules.current).Steps) {
+	if d.Kind == store.DecidedOwner && k.tx.rule != nil && namesOwner(bodyOfRun(s, k.tx.rule).Steps) {
 		failed &^= checkServes // a step that names the owner has the checks of routeRule
 	}
 	if failed != 0 && d.Kind == store.DecidedLastAssignee && (d.Assignee == d.PreviousAssignee || d.Trigger == store.ConversationReopened) {

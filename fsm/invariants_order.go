@@ -208,7 +208,7 @@ func (k *routingChecker) checkKeptPlace(c, stored *store.Conversation, d *store.
 	earliest, latest := boundsOfAge(s, stored)
 	by := k.tx.caller().Agent
 	isByAgent := by.Handle != 0 && by.Role == store.RoleAgent && !slices.Contains(s.Teams.Find(c.Assignment.Team).Supervisors, by.Handle)
-	isRequeue := trigger == store.ConversationRequeued && event == store.ConversationRequeued && k.tx.rules.current == nil && !isByAgent
+	isRequeue := trigger == store.ConversationRequeued && event == store.ConversationRequeued && k.tx.rule == nil && !isByAgent
 	mustKeep := trigger == store.ConversationEscalated || (isRequeue || trigger == store.AgentReleased) && mayKeepPlace(s, stored)
 	seq := c.Assignment.QueueSeq
 	if seq < earliest || mustKeep && seq > latest {

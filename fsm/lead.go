@@ -253,14 +253,13 @@ func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
 		if tx.Has(feature.IndirectWritesNeedAccess) && !tx.caller().SeesConversation(tx.State, lead) {
 			continue
 		}
-		was := tx.commandState
-		tx.resetCommandState()
-		if lead.IsStandaloneLead() {
-			tx.markLeadWorked(lead)
-		} else if lead.Messages.SinceMs != 0 {
-			tx.recordLeadResponse(&lead)
-		}
-		tx.commandState = was
+		tx.within(ownCommand, frame{}, func() {
+			if lead.IsStandaloneLead() {
+				tx.markLeadWorked(lead)
+			} else if lead.Messages.SinceMs != 0 {
+				tx.recordLeadResponse(&lead)
+			}
+		})
 	}
 }
 

@@ -141,7 +141,7 @@ func (tx *Tx) ownershipFollowsLead(d *store.Decision, c *store.Conversation) boo
 	switch {
 	case !c.IsInboxLead():
 		return c.Lead
-	case isCustomerEvent(d.Trigger) && tx.rules.current == nil, c.Assignment.ReservedFor == d.PreviousAssignee:
+	case isCustomerEvent(d.Trigger) && tx.rule == nil, c.Assignment.ReservedFor == d.PreviousAssignee:
 		return false
 	case !c.Messages.HasReply():
 		return true
@@ -153,7 +153,7 @@ func (tx *Tx) ownershipFollowsLead(d *store.Decision, c *store.Conversation) boo
 // isHandover reports whether d deliberately takes c from its assignee: on a request about c, or because its contact was qualified.
 func (tx *Tx) isHandover(d *store.Decision, c *store.Conversation) bool {
 	deliberate := tx.reassigned == c.Handle
-	if exec := tx.rules.current; exec != nil {
+	if exec := tx.rule; exec != nil {
 		deliberate = exec.run.Trigger == store.ContactQualified
 	} else if d.Kind == store.DecidedManual || d.Kind == store.DecidedUndo || d.Trigger == store.ConversationTransferred {
 		return true

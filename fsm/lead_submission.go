@@ -64,7 +64,7 @@ func leadOfSubmission(s *store.State, contact store.ContactHandle, event uint64)
 
 // submissionBehind returns the Event of the submission that has led to a new firing, or 0.
 func (tx *Tx) submissionBehind(f triggerFiring) uint64 {
-	exec := tx.rules.current
+	exec := tx.rule
 	switch {
 	case exec != nil && (f.causedByForm || f.conversation != 0 && f.conversation == exec.run.Conversation):
 		return exec.run.Submission

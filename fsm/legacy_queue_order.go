@@ -112,14 +112,7 @@ func (tx *Tx) retryEscalationAhead(queued *store.Conversation, agent store.Agent
 	if !found || !tx.Has(feature.OwedKeepPlace) {
 		return false
 	}
-	command, actor, via, rule := tx.commandState, tx.actor, tx.via, tx.rules.current
-	tx.resetCommandState()
-	tx.actor, tx.via, tx.rules.current = timerPrincipal, "", nil
-	tx.rerunBlockedStep(c, step)
-	tx.actor, tx.via = actor, via
-	// The former assignee's verdicts do not show the freed slot yet, so the caller could give it away out of order.
-	tx.fillFreedSlots()
-	tx.commandState, tx.rules.current = command, rule
+	tx.runEscalationRetry(func() { tx.rerunBlockedStep(c, step) })
 	return true
 }
 

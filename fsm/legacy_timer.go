@@ -61,13 +61,12 @@ func (tx *Tx) fireColleagueTimerFirst(c *store.Conversation, agent store.AgentHa
 	if tx.checker != nil {
 		tx.checker.checkUnitOfWork() // earlier decisions could not know what the timer will unblock
 	}
-	was := tx.commandState
-	tx.resetCommandState()
-	tx.timerHandler(tx, t)
-	if tx.Has(feature.Settling) {
-		tx.settleConfiguration()
-	}
-	tx.commandState = was
+	tx.within(ownCommand, frame{}, func() {
+		tx.timerHandler(tx, t)
+		if tx.Has(feature.Settling) {
+			tx.settleConfiguration()
+		}
+	})
 	tx.firedEarly++
 	return true
 }

@@ -56,7 +56,7 @@ func (tx *Tx) arrivalSeq(c *store.Conversation) uint64 {
 		return oldestRequestSeq(tx.State, stored)
 	}
 	isPutBack := stored.Status == store.StatusSnoozed || stored.Status == store.StatusOpen && stored.CurrentAssignee() != 0
-	isDeliberate := tx.reassigned == c.Handle || tx.rules.current != nil
+	isDeliberate := tx.reassigned == c.Handle || tx.rule != nil
 	if !isPutBack || isDeliberate || !tx.Has(feature.OwedKeepPlace) {
 		return tx.Seq
 	}
@@ -98,7 +98,7 @@ func (tx *Tx) keepsPlaceOnRequeue(c *store.Conversation) bool {
 	by := tx.caller().Agent
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	isSupervisor := by.Handle == 0 || by.Role == store.RoleAdmin || store.SupervisesTeam(team, by)
-	return isSupervisor && tx.rules.current == nil && c.IsOwedResponse() && tx.SeesReplies(c) && tx.Has(feature.PutBackInPlace)
+	return isSupervisor && tx.rule == nil && c.IsOwedResponse() && tx.SeesReplies(c) && tx.Has(feature.PutBackInPlace)
 }
 
 // maxPassOverMs limits how long a customer who was put back waits for a colleague while younger customers go first.

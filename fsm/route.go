@@ -382,7 +382,7 @@ func leftToRules(c store.Conversation, inbox store.Inbox, nowMs int64) store.Con
 
 // addRuleToDecision adds to d the rule that made it and the rules evaluated before.
 func (tx *Tx) addRuleToDecision(d *store.Decision) {
-	if exec := tx.rules.current; exec != nil {
+	if exec := tx.rule; exec != nil {
 		d.Rule, d.RuleRevision, d.UnmatchedRules = string(exec.rule.ID), exec.run.Version, exec.unmatched
 		return
 	}

@@ -51,7 +51,7 @@ func (tx *Tx) isPlacedDeliberately(d *store.Decision, c *store.Conversation) boo
 	if c.Assignment.Individual || tx.isHandover(d, c) {
 		return true
 	}
-	if tx.rules.current == nil || skipsOwner(d) || tx.isEscalationDecision(d) {
+	if tx.rule == nil || skipsOwner(d) || tx.isEscalationDecision(d) {
 		return false
 	}
 	return !isAbsenceTrigger(d.Trigger)

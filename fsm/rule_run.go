@@ -30,24 +30,24 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 		return
 	}
 	exec, known := tx.loadWaitingRun(run)
-	tx.enterRun(exec)
-	defer tx.exitRun()
-	c, about := exec.conversation(tx)
-	if run.Pending.OwnsRouting {
-		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Trigger}})
-	}
-	tx.requireLeadForForm(run)
-	switch {
-	case !known:
-		exec.end(tx, OutcomeRemoved)
-	case run.Pending.For == store.PendingAssignment && about && c.Status == store.StatusClosed:
-		exec.end(tx, OutcomeClosed)
-	case f.value != "" && lacksOtherwiseSteps(exec):
-		exec.end(tx, f.value)
-	default:
-		exec.continueAfterWait(run.Pending.For, f.conditionMet)
-		exec.runSteps(tx)
-	}
+	tx.withinRun(exec, func() {
+		c, about := exec.conversation(tx)
+		if run.Pending.OwnsRouting {
+			tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Trigger}})
+		}
+		tx.requireLeadForForm(run)
+		switch {
+		case !known:
+			exec.end(tx, OutcomeRemoved)
+		case run.Pending.For == store.PendingAssignment && about && c.Status == store.StatusClosed:
+			exec.end(tx, OutcomeClosed)
+		case f.value != "" && lacksOtherwiseSteps(exec):
+			exec.end(tx, f.value)
+		default:
+			exec.continueAfterWait(run.Pending.For, f.conditionMet)
+			exec.runSteps(tx)
+		}
+	})
 }
 
 // loadWaitingRun removes a run from the Runs table and returns its execution, with false if its
@@ -131,12 +131,10 @@ func waitsOnlyForTimer(s *store.State, handle store.RunHandle) bool {
 
 // endRun ends a waiting run.
 func (tx *Tx) endRun(run store.RuleRun, outcome string) {
-	actor, via, was := tx.actor, tx.via, tx.commandState
 	exec, _ := tx.loadWaitingRun(run)
-	tx.enterRun(exec)
-	exec.end(tx, outcome)
-	tx.exitRun()
-	tx.actor, tx.via, tx.commandState = actor, via, was
+	tx.within(ownActor|ownCommand, tx.frame, func() {
+		tx.withinRun(exec, func() { exec.end(tx, outcome) })
+	})
 	if tx.Has(feature.LeadForEveryForm) {
 		tx.requireLeadForForm(run)
 	}

@@ -229,7 +229,7 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team store.Team, event store.EventType) {
 	was, next := c.Assignment, *c
 	recordStepConstraints(tx.State, &next, a, team)
-	next.Constraints.OwnerFirst = tx.Has(feature.QueuesServeOwners) && was.Assignee == 0 && !overridesOwner(tx.State, tx.rules.current)
+	next.Constraints.OwnerFirst = tx.Has(feature.QueuesServeOwners) && was.Assignee == 0 && !overridesOwner(tx.State, tx.rule)
 	if was.IsQueued() && was.Team == team.Handle && c.PolicyOverride() == next.PolicyOverride() && store.IsSameRow(c.StatedRequirement(), next.StatedRequirement()) {
 		tx.Conversations.Put(next) // keeps its position in the queue
 		return

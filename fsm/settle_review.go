@@ -137,13 +137,14 @@ func (tx *Tx) rerouteStranded(c *store.Conversation) {
 // runOutsideCommand routes without the current command's message, notes and reason. If the command's own
 // conversation gets a decision, the caller is still told about it.
 func (tx *Tx) runOutsideCommand(route func()) {
-	command := tx.commandState
-	tx.resetCommandState()
-	route()
-	if tx.subject == command.subject && !tx.lastDecision.IsZero() {
-		command.lastDecision = tx.lastDecision
-	}
-	tx.commandState = command
+	subject, decision := tx.subject, tx.lastDecision
+	tx.within(ownCommand, frame{}, func() {
+		route()
+		if tx.subject == subject && !tx.lastDecision.IsZero() {
+			decision = tx.lastDecision
+		}
+	})
+	tx.lastDecision = decision
 }
 
 func hasPendingContactJob(s *store.State, c *store.Conversation) bool {
