@@ -74,21 +74,3 @@ func (tx *Tx) resumeQueuesAfterPause() {
 		tx.resumeQueue(team)
 	}
 }
-
-// isBehindDeferredWork reports whether giving c to the agent in team would take a slot from an earlier conversation, which this
-// entry has no step left to assign. A route that has yielded must then wait, or treat the agent as full.
-func (tx *Tx) isBehindDeferredWork(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) bool {
-	if tx.steps > 0 || agent == 0 || !tx.Has(feature.RoutesWaitForSteps) {
-		return false
-	}
-	stored, _ := tx.Conversations.Get(c.Handle)
-	isBehindReservation := stored.LoadKey().Agent != agent && tx.isBehindDeferredReservation(team, c, agent)
-	return isBehindReservation || tx.firstHeldBackConversation(team, c, agent) != 0
-}
-
-// wouldOfferEarly reports whether a turn in team would offer c to the agent ahead of a queue that is left to serve. An open offer
-// blocks the agent for that queue, however many slots are free.
-func (tx *Tx) wouldOfferEarly(team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
-	mayBeEarly := team.Rotation.OfferMs > 0 && tx.Queues.Unserved.Len() > 0
-	return mayBeEarly && tx.Has(feature.RoutesWaitForSteps) && tx.wouldOvertake(team, *c, agent)
-}

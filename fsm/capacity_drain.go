@@ -168,63 +168,6 @@ func (tx *Tx) assignReservedInOrder(c *store.Conversation, agent store.AgentHand
 	return !served
 }
 
-// yieldToHeldBack is serveHeldBackConversation for a conversation that is being routed. It serves all
-// conversations that c must not displace, as far as the entry has steps, and reports whether it
-// served any.
-func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	tx.within(ownRouting, frame{routing: c.Handle}, func() {
-		for {
-			named := tx.firstNamedNeedingSlot(team, c, agent)
-			isNobodyAhead := named.conversation == nil && tx.firstHeldBackConversation(team, c, agent) == 0
-			if isNobodyAhead || !tx.spendBudgetStep() {
-				return
-			}
-			if named.conversation != nil {
-				tx.serveInOrder(named, store.QueueResumed)
-			} else {
-				tx.serveHeldBackConversation(team, c, agent, store.QueueResumed)
-			}
-			served = true
-		}
-	})
-	return served
-}
-
-// firstNamedNeedingSlot returns the first conversation that waits for the agent by name, and could lose a slot if they got c.
-func (tx *Tx) firstNamedNeedingSlot(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) match {
-	if tx.HasNoCapacityLimits() || c.ClosesOnAssignment() || !servesLongestWaiting(tx.State) {
-		return match{}
-	}
-	return tx.firstNamedFor(claimantOf(c, team, agent))
-}
-
-// yieldToHeldBackIfEnabled is yieldToHeldBack for the routes that need feature.AllRoutesYieldToQueue:
-// escalations, fallback agents, deputies, reopened conversations, and those that follow a new owner.
-func (tx *Tx) yieldToHeldBackIfEnabled(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	return tx.Has(feature.AllRoutesYieldToQueue) && tx.yieldToHeldBack(team, c, agent)
-}
-
-// yieldToHeldBackForDeputy calls yieldToHeldBackIfEnabled for the agent who would get c in place of
-// the named one.
-func (tx *Tx) yieldToHeldBackForDeputy(c *store.Conversation, named store.AgentHandle) (served bool) {
-	for team := c.Assignment.Team; ; served = true {
-		agent, _ := tx.agentOrDeputy(c, named)
-		direct := directAssignment{route: routeFallback, conversation: c, team: team, agent: agent}
-		if direct.failedChecks(tx.State)&checkLimits != 0 || !tx.yieldToHeldBackIfEnabled(team, c, agent) {
-			return served
-		}
-	}
-}
-
-// pickInQueueOrder is like pickNext, but first calls yieldToHeldBack for the chosen member.
-func (tx *Tx) pickInQueueOrder(team store.Team, c *store.Conversation) turnPick {
-	for {
-		if ch := pickNext(tx.State, team, c); !ch.Found || !tx.yieldToHeldBack(team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
-			return ch
-		}
-	}
-}
-
 // firstHeldBackConversation returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
 func (tx *Tx) firstHeldBackConversation(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {

@@ -199,26 +199,6 @@ func (tx *Tx) firstQueuedAhead(own store.Team, best store.QueueKey, agent store.
 	return earlier, found
 }
 
-// wouldOvertake reports whether giving the arriving conversation c to the agent would overtake one in
-// another team's unserved queue. Other queues hold nothing that the agent can take.
-func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.AgentHandle) bool {
-	earlier, found := tx.firstQueuedAhead(team, c.QueueKey(), agent)
-	return found && earlier.Handle != c.Handle
-}
-
-// hasSlotToFill reports whether the current command has freed a slot of the agent that a queue may have a claim to. Until
-// fillFreedSlots has run, the agent's verdicts do not show that slot.
-func (tx *Tx) hasSlotToFill(agent store.AgentHandle) bool {
-	return tx.Queues.Len() > 0 && slices.ContainsFunc(tx.freedSlots, func(v freedSlot) bool { return v.Agent == agent })
-}
-
-// wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
-// command has freed, before the queues are served. Only a policy override sees such a slot.
-func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
-	return tx.Has(feature.QueueOrderAcrossTeams) && c.PolicyOverride() != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
-		slices.ContainsFunc(tx.freedSlots, func(v freedSlot) bool { return v.Agent == agent })
-}
-
 // serveQueueLater marks a team's queue, if it has one, to be served at the end of the entry.
 func (tx *Tx) serveQueueLater(team store.TeamHandle) { tx.setQueueNeedsServing(team, true) }
 

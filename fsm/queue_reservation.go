@@ -89,16 +89,6 @@ func (tx *Tx) firstReservedFor(agent store.AgentHandle, before store.QueueKey) (
 	return first, found
 }
 
-// isBehindDeferredReservation reports whether c could take a slot from an earlier conversation that waits for the agent by name,
-// and that this entry has no step left to assign.
-func (tx *Tx) isBehindDeferredReservation(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) bool {
-	if tx.steps > 0 || !tx.Has(feature.Settling) || tx.HasNoCapacityLimits() || c.ClosesOnAssignment() {
-		return false
-	}
-	earlier := tx.firstNamedFor(claimantOf(c, team, agent)).conversation
-	return earlier != nil && earlier.Handle != c.Handle
-}
-
 // agentsRepresentedBy returns the agent, and those whose chain of deputies leads to the agent.
 func agentsRepresentedBy(s *store.State, agent store.AgentHandle) []store.AgentHandle {
 	agents := []store.AgentHandle{agent}
