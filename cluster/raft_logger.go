@@ -57,6 +57,7 @@ var routineMessages = map[string]hclog.Level{
 	"failed to pipeline appendEntries":        hclog.Warn,
 	"failed to start pipeline replication to": hclog.Warn,
 	"failed to make requestVote RPC":          hclog.Warn,
+	"failed to flush response":                hclog.Warn,
 }
 
 // rateLimitedMessages lists the messages that recur while a node is down or isolated.

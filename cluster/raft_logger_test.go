@@ -25,6 +25,7 @@ func TestRaftLogFilter(t *testing.T) {
 		l.Error("failed to decode incoming command", "error", fmt.Errorf("read: %w", net.ErrClosed))
 		l.Error("failed to decode incoming command", "error", raft.ErrTransportShutdown)
 		l.Error("failed to decode incoming command", "error", "garbage")
+		l.Error("failed to flush response", "error", "EPIPE")
 		for range 12 {
 			l.Error("failed to heartbeat to", "peer", "b:1", "error", "refused")
 			l.Error("failed to heartbeat to", "peer", "c:1", "error", "refused")
@@ -35,6 +36,7 @@ func TestRaftLogFilter(t *testing.T) {
 		want := []string{
 			"[INFO]  n1.raft: heartbeat timeout reached, starting election: last-leader-addr=a:1",
 			"[ERROR] n1.raft: failed to decode incoming command: error=garbage",
+			"[WARN]  n1.raft: failed to flush response: error=EPIPE",
 			"[WARN]  n1.raft: failed to heartbeat to: peer=b:1 error=refused",
 			"[WARN]  n1.raft: failed to heartbeat to: peer=c:1 error=refused",
 			"[WARN]  n1.raft: failed to heartbeat to: peer=b:1 error=refused repeated=9",
