@@ -167,9 +167,9 @@ type memberStats struct {
 
 	GossipKeys []string `cbor:"310,keyasint,omitempty"` // see gossip.Keys.Fingerprints; none without gossip, or from an older release
 
-	MaxVoters int `cbor:"320,keyasint,omitempty"` // see voterLimit; 0 if it is not set, during an upgrade, and up to 0.21.0
+	MaxVoters int `cbor:"320,keyasint,omitempty"` // see voterLimit; 0 if it is not set, and during an upgrade
 
-	IsUnannounced bool `cbor:"321,keyasint,omitempty"` // its own state has no row for it; false up to 0.21.0
+	IsUnannounced bool `cbor:"321,keyasint,omitempty"` // its own state has no row for it
 }
 
 func (s Stats) isSameProcess(other Stats) bool {

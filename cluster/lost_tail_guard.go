@@ -133,12 +133,8 @@ func (d *lostTailGuard) pollLogEnds(ctx context.Context) {
 			silent = append(silent, r.peer.id)
 			continue
 		}
-		end := r.stats.Member.LogEnd
-		if end == (logEnd{}) && r.stats.HasState {
-			end = logEnd{d.term, r.stats.LastIndex} // an earlier release reports no term: assume the latest that matters
-		}
 		d.mu.Lock()
-		d.logEnds[r.peer.id] = end
+		d.logEnds[r.peer.id] = r.stats.Member.LogEnd
 		d.mu.Unlock()
 	}
 	slices.Sort(silent)

@@ -94,9 +94,6 @@ func (p *autopilot) promoteOrDemote(ctx context.Context, servers []serverStatus)
 		p.logger.Info("promoted a node to voter", "id", s.id, "region", s.region, "stable_for", s.healthyFor.Round(time.Millisecond))
 		return true, nil
 	}
-	if !haveHealthyVotersStored(wanted, m.replica.machine.applied.configurationIndex()) {
-		return false, nil
-	}
 	if s.id == string(m.replica.self) { // the next leader demotes this node
 		return true, m.transfer.transfer(ctx, func(r voterStats) bool { return containsServer(wanted, r.peer.id) })
 	}

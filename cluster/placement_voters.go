@@ -217,12 +217,6 @@ func canDemote(servers []serverStatus, voter serverStatus, isOneEnough bool) boo
 	return after > 0 || after == 0 && (isOneEnough || toleranceOf(servers) <= 0)
 }
 
-// haveHealthyVotersStored must hold for the last promotion before a demotion. An older release rejects a
-// candidate that it does not know as a voter, so until then a lagging voter can elect only the old voters.
-func haveHealthyVotersStored(voters []serverStatus, index uint64) bool {
-	return !slices.ContainsFunc(voters, func(s serverStatus) bool { return s.voter && s.healthy && s.lastIndex < index })
-}
-
 // compareTrueFirst orders true before false.
 func compareTrueFirst(a, b bool) int {
 	switch {

@@ -14,7 +14,7 @@ type ExchangeKey struct{ identity *age.X25519Identity }
 
 // NewExchangeKey generates a key pair.
 func NewExchangeKey() (ExchangeKey, error) {
-	identity, err := age.GenerateX25519Identity() //nolint:staticcheck // nodes of 0.21.0 accept no other kind
+	identity, err := age.GenerateX25519Identity() //nolint:staticcheck // nodes of 0.22.0 accept no other kind
 	if err != nil {
 		return ExchangeKey{}, fmt.Errorf("generate a key pair for the key exchange: %w", err)
 	}
