@@ -24,8 +24,22 @@ const (
 
 // A Reader decodes a file to UTF-8. It is not safe for concurrent use.
 type Reader struct {
-	io.Reader
 	Encoding string // according to what has been read so far
+	decoded  io.Reader
+	hasNUL   bool // every later read fails too, or a caller could skip the rejected text
+}
+
+var errNUL = errors.New("the text contains a NUL character, so the file is probably in another encoding: " +
+	"save it as UTF-8, or for a table name its encoding, as in --encoding utf-16le")
+
+// Read implements io.Reader.
+func (r *Reader) Read(p []byte) (int, error) {
+	n, err := r.decoded.Read(p)
+	r.hasNUL = r.hasNUL || bytes.IndexByte(p[:n], 0) >= 0
+	if r.hasNUL {
+		return 0, errNUL
+	}
+	return n, err
 }
 
 // NewReader returns a Reader for file. encoding is a WHATWG name such as "windows-1250" or
@@ -60,7 +74,7 @@ func NewReader(file io.Reader, encoding string) (*Reader, error) {
 		r.Encoding = nameUTF8
 		_, _ = in.Discard(len("\ufeff"))
 	}
-	r.Reader = transform.NewReader(in, decoder)
+	r.decoded = transform.NewReader(in, decoder)
 	return r, nil
 }
 

@@ -77,7 +77,6 @@ func TestFirstNonASCIICharacterDecides(t *testing.T) {
 		"name\nJos\xe9":         "name\nJosé",
 		"name\n\xde\xf3r\xf0ur": "name\nÞórður",
 		"\xe9 Weiß\n":           "é WeiÃŸ\n", // a later pair of bytes that is also UTF-8 changes nothing
-		"ana\n\x00":             "ana\n\x00", // a stray zero is not UTF-16
 	} {
 		r, err := NewReader(strings.NewReader(saved), "")
 		if err != nil {
@@ -94,6 +93,8 @@ func TestUnreadableFilesAreRejected(t *testing.T) {
 		{"a\nJosé\nJos\xe9\n", "", "line 3: the byte 0xe9 is not UTF-8"},
 		{"a\nM\x81ller\n", "", "line 2: the byte 0x81 is neither"},
 		{"\uFEFFa\nJos\xe9\n", "", "line 2: the byte 0xe9 is not UTF-8 (in Windows-1252 it is é)"},
+		{"\x18\x042\x040\x04=\x04 \x00\x1e\x04\n\x00", "", "--encoding utf-16le"}, // Cyrillic UTF-16 without a byte order mark
+		{"a\x00b\x00", "utf-8", "NUL"},
 		{"PK\x03\x04...", "", "Excel workbook"},
 		{"\x1f\x8b\x08", "", "gunzip"},
 		{"a", "klingon", `unknown encoding "klingon"`},
