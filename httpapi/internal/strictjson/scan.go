@@ -2,11 +2,15 @@ package strictjson
 
 import (
 	"bytes"
-	"encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -22,53 +26,93 @@ const maxDepth = 40
 // encoding/json would accept wrong case, duplicate fields and invalid UTF-8, and would report
 // only one error, without its location.
 func Scan(data []byte, s *Shape, fieldErrors *[]FieldError) bool {
-	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}, path: make([]pathElement, 0, 2)}
-	return in.scanBody(s)
+	return scanBody(data, s, false, fieldErrors)
 }
 
 // ScanPatch is like Scan for a merge patch, in which null may also delete a map entry.
 func ScanPatch(data []byte, s *Shape, fieldErrors *[]FieldError) bool {
-	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}, merging: true}
-	return in.scanBody(s)
+	return scanBody(data, s, true, fieldErrors)
 }
 
-// scanBody scans the whole input.
-func (in *scanner) scanBody(s *Shape) bool {
-	data, fieldErrors := in.data, in.fieldErrors
-	if !utf8.Valid(data) {
-		for in.at < len(data) {
-			r, n := utf8.DecodeRune(data[in.at:])
-			if r == utf8.RuneError && n == 1 {
-				break
-			}
-			in.at += n
+// The scanner reports a duplicate name itself. It accepts half of a surrogate pair, which remains if a program cuts a text short.
+var decoderOptions = json.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+
+var scanners = sync.Pool{New: func() any { return new(scanner) }}
+
+func scanBody(data []byte, s *Shape, isPatch bool, fieldErrors *[]FieldError) bool {
+	in := scanners.Get().(*scanner)
+	defer scanners.Put(in)
+	in.data, in.input, in.path, in.merging = data, *bytes.NewBuffer(data), in.path[:0], isPatch
+	in.fieldErrors = *fieldErrors
+	in.Reset(&in.input, decoderOptions)
+	isReadable := in.scanRoot(s)
+	*fieldErrors = in.fieldErrors
+	return isReadable
+}
+
+func (in *scanner) scanRoot(s *Shape) bool {
+	if !utf8.Valid(in.data) {
+		at := 0
+		for r, size := utf8.DecodeRune(in.data); r != utf8.RuneError || size > 1; r, size = utf8.DecodeRune(in.data[at:]) {
+			at += size
 		}
-		return in.syntaxError("encoding", "the body is not valid UTF-8")
+		return in.syntaxError(at, "encoding", "the body is not valid UTF-8")
 	}
-	in.skipSpace()
-	if in.peek() != '{' && in.at < len(data) {
-		before := len(*fieldErrors)
-		if !in.scanValue(nil) {
-			return false
+	if in.PeekKind() != '{' {
+		if in.scanValue(nil) {
+			in.fieldErrors = append(in.fieldErrors, BodyError("", "type", "the body must be an object"))
 		}
-		*fieldErrors = append((*fieldErrors)[:before], BodyError("", "type", "the body must be an object"))
 		return false
 	}
 	if !in.scanValue(s) {
 		return false
 	}
-	in.skipSpace()
-	if in.at < len(data) {
-		return in.syntaxError("trailing", "unexpected data after the JSON object")
+	if rest := bytes.TrimLeft(in.data[in.InputOffset():], whitespace); len(rest) > 0 {
+		return in.syntaxError(len(in.data)-len(rest), "trailing", "unexpected data after the JSON object")
 	}
 	return true
 }
 
-// A scanner is a lexer that tracks the path to the current value.
+const whitespace = " \t\r\n"
+
+// A scanner is a decoder that tracks the path to the current value. On a syntax error its methods return false.
 type scanner struct {
-	lexer
-	path    []pathElement // from the root to the current value
-	merging bool          // the input is a merge patch
+	jsontext.Decoder
+	input       bytes.Buffer
+	data        []byte
+	path        []pathElement // from the root to the current value
+	merging     bool          // the input is a merge patch
+	fieldErrors []FieldError
+}
+
+// syntaxError ends the scan with an error at an offset. It discards earlier validation errors, which may be spurious.
+func (in *scanner) syntaxError(offset int, code, detail string) bool {
+	before := in.data[:offset]
+	line := bytes.Count(before, []byte("\n")) + 1
+	column := utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]) + 1
+	in.fieldErrors = append(in.fieldErrors[:0], BodyError("", code, fmt.Sprintf("line %d, column %d: %s", line, column, detail)))
+	return false
+}
+
+// isReadable reports whether the decoder has returned no error, and otherwise records it.
+func (in *scanner) isReadable(err error) bool {
+	if err == nil {
+		return true
+	}
+	if invalid, isLocated := errors.AsType[*jsontext.SyntacticError](err); isLocated && !errors.Is(err, io.ErrUnexpectedEOF) {
+		return in.syntaxError(int(invalid.ByteOffset), "syntax", invalid.Err.Error())
+	}
+	return in.syntaxError(len(in.data), "syntax", "the body ends before the JSON is complete")
+}
+
+func (in *scanner) skipToken() bool {
+	_, err := in.ReadToken()
+	return in.isReadable(err)
+}
+
+// nextOffset returns the offset of the next token.
+func (in *scanner) nextOffset() int {
+	return len(in.data) - len(bytes.TrimLeft(in.data[in.InputOffset():], whitespace+":,"))
 }
 
 // A pathElement is one path element: a field name or an array index.
@@ -94,14 +138,14 @@ func (in *scanner) pointer() string {
 }
 
 func (in *scanner) addError(code, format string, args ...any) {
-	if len(*in.fieldErrors) < MaxFieldErrors { // saves the formatting
+	if len(in.fieldErrors) < MaxFieldErrors { // saves the formatting
 		in.addFieldError(BodyError(in.pointer(), code, fmt.Sprintf(format, args...)))
 	}
 }
 
 func (in *scanner) addFieldError(f FieldError) {
-	if len(*in.fieldErrors) < MaxFieldErrors {
-		*in.fieldErrors = append(*in.fieldErrors, f)
+	if len(in.fieldErrors) < MaxFieldErrors {
+		in.fieldErrors = append(in.fieldErrors, f)
 	}
 }
 
@@ -115,44 +159,46 @@ func (in *scanner) scanValue(s *Shape) bool {
 		s = unknownFieldShape
 	}
 	if len(in.path) > maxDepth {
-		return in.syntaxError("too_deep", fmt.Sprintf("values are nested more than %d levels deep", maxDepth))
+		return in.syntaxError(in.nextOffset(), "too_deep", fmt.Sprintf("values are nested more than %d levels deep", maxDepth))
 	}
-	start := in.at
-	var found string
-	var ok bool
-	switch b := in.peek(); {
-	case b == '{':
-		if s.Kind == ShapeMap || s.Kind == ShapeObject {
-			return in.scanObject(s)
-		}
-		found, ok = "an object", in.scanObject(unknownFieldShape)
-	case b == '[':
-		if s.Kind == ShapeArray {
-			return in.scanArray(s)
-		}
-		found, ok = "an array", in.scanArray(unknownFieldShape)
-	case b == '"':
-		found, ok = "a string", in.scanString()
-	case b == '-' || b >= '0' && b <= '9':
-		found, ok = "a number", in.scanNumber()
-	case b == 't':
-		found, ok = "true", in.scanLiteral("true")
-	case b == 'f':
-		found, ok = "false", in.scanLiteral("false")
-	case b == 'n':
-		found, ok = "null", in.scanLiteral("null")
-	default:
-		return in.expected("a value")
+	kind := in.PeekKind()
+	isObject := s.Kind == ShapeMap || s.Kind == ShapeObject
+	switch {
+	case kind == '{' && isObject:
+		return in.scanObject(s)
+	case kind == '[' && s.Kind == ShapeArray:
+		return in.scanArray(s)
+	case kind == '{', kind == '[':
+		return in.scanUnexpected(s, kind)
 	}
-	if ok {
-		in.validate(s, found, in.data[start:in.at])
+	raw, err := in.ReadValue()
+	if err == nil {
+		in.validate(s, kind, raw)
 	}
-	return ok
+	return in.isReadable(err)
+}
+
+// scanUnexpected scans an object or an array that s does not describe.
+func (in *scanner) scanUnexpected(s *Shape, kind jsontext.Kind) bool {
+	start, scan := in.nextOffset(), (*scanner).scanObject
+	if kind == '[' {
+		scan = (*scanner).scanArray
+	}
+	if !scan(in, unknownFieldShape) {
+		return false
+	}
+	in.validate(s, kind, in.data[start:in.InputOffset()])
+	return true
+}
+
+// kindDescriptions completes the message "must be ..., not".
+var kindDescriptions = map[jsontext.Kind]string{
+	'{': "an object", '[': "an array", '"': "a string", '0': "a number", 't': "true", 'f': "false", 'n': "null",
 }
 
 // validate validates a scalar or an unexpected container against s. A null field counts as omitted,
 // so that clients can send back a response unchanged.
-func (in *scanner) validate(s *Shape, found string, raw []byte) {
+func (in *scanner) validate(s *Shape, found jsontext.Kind, raw []byte) {
 	last := len(in.path) - 1
 	switch {
 	case s.Kind == shapeAny:
@@ -160,86 +206,53 @@ func (in *scanner) validate(s *Shape, found string, raw []byte) {
 		if err := s.validate(raw); err != nil {
 			in.addError("type", "%s", strings.TrimPrefix(err.Error(), "it "))
 		}
-	case found == "null" && last >= 0 && in.path[last].name != nil && (in.merging || !in.path[last].isMapKey):
-	case s.Kind == ShapeString && found == "a string", s.Kind == ShapeBool && (found == "true" || found == "false"):
-	case s.Kind == ShapeInteger && found == "a number":
+	case found == 'n' && last >= 0 && in.path[last].name != nil && (in.merging || !in.path[last].isMapKey):
+	case s.Kind == ShapeString && found == '"', s.Kind == ShapeBool && (found == 't' || found == 'f'):
+	case s.Kind == ShapeInteger && found == '0':
 		if _, err := strconv.ParseUint(string(raw), 10, s.Bits); err != nil {
 			limit := uint64(1)<<s.Bits - 1
 			detail := fmt.Sprintf("%s is not an integer from 0 to %d", TruncateInput(string(raw)), limit)
 			in.addFieldError(BodyError(in.pointer(), "out_of_range", detail).WithRange(0, limit))
 		}
 	default:
-		in.addError("type", "must be %s, not %s", shapeDescriptions[s.Kind], found)
+		in.addError("type", "must be %s, not %s", shapeDescriptions[s.Kind], kindDescriptions[found])
 	}
 }
 
 // scanObject scans an object, including its braces.
 func (in *scanner) scanObject(s *Shape) bool {
-	in.at++
 	var seen seenFields
-	for first := true; ; first = false {
-		in.skipSpace()
-		if first && in.peek() == '}' {
-			in.at++
-			return true
+	in.skipToken()
+	for kind := in.PeekKind(); kind != '}'; kind = in.PeekKind() {
+		if kind != '"' && kind != jsontext.KindInvalid {
+			return in.syntaxError(in.nextOffset(), "syntax", `a quoted field name, such as "name", is expected`)
 		}
-		start := in.at
-		if in.peek() != '"' {
-			return in.expected(`a quoted field name, such as "name",`)
-		}
-		if !in.scanString() {
+		quoted, err := in.ReadValue()
+		if !in.isReadable(err) {
 			return false
 		}
-		name := unquoteName(in.data[start:in.at])
-		in.skipSpace()
-		if in.peek() != ':' {
-			return in.expected("a colon")
-		}
-		in.at++
-		in.skipSpace()
+		end := int(in.InputOffset())
+		name := unquoteName(in.data[end-len(quoted) : end]) // quoted is valid only until the next read
 		in.path = append(in.path, pathElement{name: name, isMapKey: s.Kind == ShapeMap})
 		if !in.scanValue(in.fieldShape(s, name, &seen)) {
 			return false
 		}
 		in.path = in.path[:len(in.path)-1]
-		in.skipSpace()
-		switch in.peek() {
-		case ',':
-			in.at++
-		case '}':
-			in.at++
-			return true
-		default:
-			return in.expected("a comma or }")
-		}
 	}
+	return in.skipToken()
 }
 
 // scanArray scans an array, including its brackets.
 func (in *scanner) scanArray(s *Shape) bool {
-	in.at++
-	for n := 0; ; n++ {
-		in.skipSpace()
-		if n == 0 && in.peek() == ']' {
-			in.at++
-			return true
-		}
+	in.skipToken()
+	for n := 0; in.PeekKind() != ']'; n++ {
 		in.path = append(in.path, pathElement{index: n})
 		if !in.scanValue(s.Elem) {
 			return false
 		}
 		in.path = in.path[:len(in.path)-1]
-		in.skipSpace()
-		switch in.peek() {
-		case ',':
-			in.at++
-		case ']':
-			in.at++
-			return true
-		default:
-			return in.expected("a comma or ]")
-		}
 	}
+	return in.skipToken()
 }
 
 // seenFields tracks the fields seen in one object.
@@ -278,7 +291,7 @@ func (in *scanner) fieldShape(s *Shape, name []byte, seen *seenFields) *Shape {
 }
 
 func (in *scanner) reportUnknownField(s *Shape, name string) {
-	if len(*in.fieldErrors) >= MaxFieldErrors {
+	if len(in.fieldErrors) >= MaxFieldErrors {
 		return // skip the costly search for a suggestion
 	}
 	if near := s.ClosestField(name); near != "" {
@@ -294,9 +307,6 @@ func unquoteName(quoted []byte) []byte {
 	if bytes.IndexByte(inner, '\\') < 0 {
 		return inner
 	}
-	var s string
-	if json.Unmarshal(quoted, &s) != nil {
-		return inner
-	}
-	return []byte(s)
+	name, _ := jsontext.AppendUnquote(nil, quoted) // it replaces half of a surrogate pair
+	return name
 }

@@ -8,11 +8,11 @@ import (
 
 func TestSyntaxErrorsNameTheLine(t *testing.T) {
 	for body, want := range map[string]string{
-		"{\n  \"name\": \"Ännä\" \"x\"\n}": "line 2, column 18: a comma or } is expected, not '\"'",
+		"{\n  \"name\": \"Ännä\" \"x\"\n}": "line 2, column 18: invalid character '\"' after object value (expecting ',' or '}')",
 		"{\"name\":\"a\xffb\"}":            "line 1, column 11: the body is not valid UTF-8",
-		"{\"name\":\"a\nb\"}":              `line 1, column 11: a string must not contain the unescaped character '\n'; write \u000a`,
-		"{\"name\":\"a":                    "line 1, column 11: a closing quote is missing at the end of the body",
-		"":                                 "line 1, column 1: a value is missing at the end of the body",
+		"{\"name\":\"a\nb\"}":              `line 1, column 11: invalid character '\n' in string (expecting non-control character)`,
+		"{\"name\":\"a":                    "line 1, column 11: the body ends before the JSON is complete",
+		"":                                 "line 1, column 1: the body ends before the JSON is complete",
 	} {
 		var fieldErrors []strictjson.FieldError
 		if strictjson.Scan([]byte(body), AgentResource.Shape, &fieldErrors) || len(fieldErrors) != 1 {
