@@ -129,8 +129,7 @@ func (b *bucketStore) explainError(err error) error {
 	}
 	var errorResponse minio.ErrorResponse
 	if !errors.As(err, &errorResponse) {
-		var failed *url.Error
-		if errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*url.Error](err); ok {
 			return fmt.Errorf("%s is unreachable (%w): correct backup.s3_endpoint, or check the network", endpoint.Host, failed.Err)
 		}
 		return err

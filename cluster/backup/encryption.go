@@ -24,8 +24,7 @@ func decrypt(body io.Reader, identityFile string) (io.Reader, error) {
 		return nil, fmt.Errorf("%s is not an age identity file: %w", identityFile, err)
 	}
 	plain, err := age.Decrypt(body, identities...)
-	var none *age.NoIdentityMatchError
-	if errors.As(err, &none) {
+	if _, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
 		return nil, fmt.Errorf("the file was not encrypted to %s: use the identity of one of its recipients", identityFile)
 	}
 	return plain, err

@@ -147,8 +147,7 @@ func (o *Options) dialWithTLS(ctx context.Context, address string) (net.Conn, er
 
 // explainTLSAlert adds an explanation to a TLS alert from the peer.
 func explainTLSAlert(err error) error {
-	var alert *net.OpError
-	if errors.As(err, &alert) && alert.Op == "remote error" {
+	if alert, ok := errors.AsType[*net.OpError](err); ok && alert.Op == "remote error" {
 		return fmt.Errorf("%w: %w", err, errCertificateRejected)
 	}
 	return err

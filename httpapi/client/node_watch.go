@@ -34,8 +34,7 @@ func (e *unreadyNodeError) Error() string {
 
 // nextNode returns the node to try after the node at has failed with err.
 func (c *Client) nextNode(at int, err error) int {
-	var unready *unreadyNodeError
-	if errors.As(err, &unready) {
+	if unready, ok := errors.AsType[*unreadyNodeError](err); ok {
 		return unready.readyNode
 	}
 	return (at + 1) % len(c.servers)

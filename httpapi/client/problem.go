@@ -38,8 +38,7 @@ type FieldError struct {
 // CodeOf returns the stable code of a *Problem, such as already_assigned, or "" for any other
 // error.
 func CodeOf(err error) string {
-	var p *Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*Problem](err); ok {
 		return p.Code
 	}
 	return ""
@@ -56,8 +55,7 @@ func IsConflict(err error) bool {
 }
 
 func statusOf(err error) int {
-	var p *Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*Problem](err); ok {
 		return p.Status
 	}
 	return 0
@@ -171,8 +169,7 @@ func (e *UnansweredError) IsRejected() bool {
 
 // connectionCause strips the parts of a connection error that the message already states.
 func connectionCause(err error) error {
-	var dial *net.OpError
-	if errors.As(err, &dial) {
+	if dial, ok := errors.AsType[*net.OpError](err); ok {
 		return dial.Err
 	}
 	return err

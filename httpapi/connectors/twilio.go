@@ -68,8 +68,7 @@ func (Twilio) Verify(d Delivery, secrets Secrets) error {
 		}
 		return signatures
 	})
-	var rejection *Rejection
-	if errors.As(err, &rejection) && rejection.Reason == WrongSignature {
+	if rejection, ok := errors.AsType[*Rejection](err); ok && rejection.Reason == WrongSignature {
 		return reject(WrongSignature, "%s; if it is correct, check the URL, which is also signed: this request arrived as %s, so enter exactly that "+
 			"at Twilio or, if a proxy rewrites it, set the connector's address to the URL entered at Twilio", rejection.Detail, d.Address)
 	}

@@ -107,8 +107,7 @@ func (h Allowlist) dial(ctx context.Context, network, hostPort string) (net.Conn
 // WithoutURL strips the URL from err before logging, because paths and queries may contain
 // tokens.
 func WithoutURL(err error) error {
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		return wrapped.Err
 	}
 	return err

@@ -52,8 +52,7 @@ func newAPIClient(bed *testbed.Testbed, token string) apiClient {
 
 // responseStatus returns the status of an error response, or 0.
 func responseStatus(err error) int {
-	var response *statusError
-	if errors.As(err, &response) {
+	if response, ok := errors.AsType[*statusError](err); ok {
 		return response.status
 	}
 	return 0

@@ -66,8 +66,7 @@ func (o *membershipAdapter) AcceptTime(ctx context.Context) error {
 }
 
 func membershipAPIError(err error) error {
-	var no *cluster.MembershipError
-	if errors.As(err, &no) {
+	if no, ok := errors.AsType[*cluster.MembershipError](err); ok {
 		return &httpapi.OperatorRejection{Code: no.Code(), Detail: no.Error()}
 	}
 	return err

@@ -181,8 +181,7 @@ func (t ConnectorTest) run(address, sample string) error {
 	}
 	connectors.Sign(channel, &d, secrets)
 	received, err := connectors.Receive(channel, d, secrets)
-	var no *connectors.Rejection
-	if errors.As(err, &no) {
+	if no, ok := errors.AsType[*connectors.Rejection](err); ok {
 		t.addProblem(string(no.Reason), "", "%s", no.Detail)
 		t.View.Explanation = "The delivery would be rejected."
 		return nil

@@ -276,8 +276,7 @@ func (h *Handlers) processDelivery(a *rest.API, r *http.Request, c store.Connect
 		secrets = nil
 	}
 	received, err := connectors.Receive(channel, d, secrets)
-	var no *connectors.Rejection
-	if errors.As(err, &no) {
+	if no, ok := errors.AsType[*connectors.Rejection](err); ok {
 		if no.Item != nil {
 			_ = h.commitEvents(a, r, c, []connectors.Event{*no.Item}) // the rejection is counted in any case
 		}

@@ -175,8 +175,7 @@ func (h *Handlers) getBackupRun(a *rest.API, c *rest.Request) (rest.Response, er
 
 // backupProblem converts an error from Backups to a problem.
 func backupProblem(err error) error {
-	var no *OperatorRejection
-	if errors.As(err, &no) {
+	if _, ok := errors.AsType[*OperatorRejection](err); ok {
 		return MembershipProblem(err)
 	}
 	return err

@@ -153,8 +153,7 @@ func awaitNextPoll(ctx context.Context, a *API, c *Request, rowsRead uint64) err
 
 // endsLongPoll reports whether a response should end a long poll.
 func (c *Request) endsLongPoll(got Response, err error) bool {
-	var p *Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*Problem](err); ok {
 		return p.Body.Status != http.StatusNotFound // a missing resource may still appear
 	}
 	if err != nil {

@@ -90,8 +90,7 @@ func (v scheduleView) RowsRead() int { return len(v.Weekly) + len(v.Exceptions) 
 // LoadTimeZone loads a time zone named by a client.
 func LoadTimeZone(pointer, name string) (*time.Location, error) {
 	zone, err := hours.LoadZone(name)
-	var unknown *hours.UnknownZoneError
-	if errors.As(err, &unknown) {
+	if unknown, ok := errors.AsType[*hours.UnknownZoneError](err); ok {
 		return nil, rest.ValidationProblem(strictjson.BodyError(pointer, "unknown_zone", unknown.Error()))
 	}
 	if err != nil {

@@ -104,8 +104,7 @@ func (c *clusterClient) decisionsOf(ctx context.Context, conversation string) ([
 func (w *caseState) sendWrite(ctx context.Context, actor, method, path string, body any, options ...client.CallOption) (jsonObject, *client.Meta, error) {
 	out, meta, err := w.clusterClient.do(ctx, actor, method, path, body, options...)
 	w.last = writeResponse{body: out, status: meta.Status, replayed: meta.Replayed}
-	var rejection *client.Problem
-	if errors.As(err, &rejection) {
+	if rejection, ok := errors.AsType[*client.Problem](err); ok {
 		w.last.rejection = rejection
 		return nil, meta, nil
 	}

@@ -230,8 +230,7 @@ func deleteResources(ctx context.Context, w *caseState, paths []string) (left []
 // doIgnoringStatuses sends a request and ignores errors with one of the statuses in ignored.
 func (c *clusterClient) doIgnoringStatuses(ctx context.Context, method, path string, body any, ignored ...int) error {
 	_, _, err := c.do(ctx, runnerActor, method, path, body)
-	var rejection *client.Problem
-	if errors.As(err, &rejection) && slices.Contains(ignored, rejection.Status) {
+	if rejection, ok := errors.AsType[*client.Problem](err); ok && slices.Contains(ignored, rejection.Status) {
 		return nil
 	}
 	if err != nil {

@@ -261,8 +261,7 @@ func (c *client) roundTrip(ctx context.Context, op *history.Op, at int, r reques
 // be opened, otherwise Unknown.
 func (c *client) outcomeWithoutResponse(op *history.Op, err error) string {
 	op.Response.Code = err.Error()
-	var dial *net.OpError
-	if errors.As(err, &dial) && dial.Op == "dial" {
+	if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" {
 		return history.Unsent
 	}
 	op.Attempts.Sent++

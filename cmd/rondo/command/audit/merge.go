@@ -123,8 +123,7 @@ func mergeByTime(ctx context.Context, sources []*nodeIterator, show func(json.Ra
 	}
 	var errs []error
 	for _, s := range sources {
-		var problem *client.Problem
-		if errors.As(s.err, &problem) && problem.Status == http.StatusBadRequest {
+		if problem, ok := errors.AsType[*client.Problem](s.err); ok && problem.Status == http.StatusBadRequest {
 			return s.err // every node would return the same error
 		}
 		if s.err != nil {

@@ -125,8 +125,7 @@ func (f *batchFile) send(ctx context.Context, c *client.Client, o *cli.Options, 
 	defer late.Stop()
 	done, rejected, next := 0, 0, time.Now().Add(progressInterval)
 	for result, err := range c.Batch(ctx, f.yieldWrites, client.Key(o.Key)) {
-		var silent *client.UnansweredError
-		if errors.As(err, &silent) {
+		if silent, ok := errors.AsType[*client.UnansweredError](err); ok {
 			silent.Key = o.Key // the key for resuming the whole file
 		}
 		if err != nil {

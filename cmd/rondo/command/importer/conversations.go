@@ -273,8 +273,7 @@ func (p conversationPlan) execute(ctx context.Context, c *client.Client, key str
 	}
 	assignBody := cli.Doc{"agent": p.assignee, "if_assignee": opened.Conversation.Assignee} // a bot, or nobody
 	meta, err = c.Do(ctx, http.MethodPut, "/v1/conversations/"+url.PathEscape(p.id)+"/assignee", assignBody, nil, client.Key(key+"-a"))
-	var problem *client.Problem
-	if errors.As(err, &problem) && a.Outcome == unchanged && problem.Status == http.StatusConflict {
+	if problem, ok := errors.AsType[*client.Problem](err); ok && a.Outcome == unchanged && problem.Status == http.StatusConflict {
 		a.Detail = "changed since the last import"
 		return a, nil
 	}

@@ -44,8 +44,7 @@ func (p *Plan) validateStep(s Step) error {
 	if err != nil {
 		return fmt.Errorf("validate the fields: %w", err)
 	}
-	var no *store.Rejection
-	if errors.As(put.Validate(), &no) {
+	if no, ok := errors.AsType[*store.Rejection](put.Validate()); ok {
 		for _, f := range no.Fields {
 			p.addFieldError(s.resource, f.Pointer, f.Detail)
 		}

@@ -206,8 +206,7 @@ var flagNames = map[string]string{
 }
 
 func rewriteErrorWithFlags(err error) error {
-	var problem *client.Problem
-	if errors.As(err, &problem) {
+	if problem, ok := errors.AsType[*client.Problem](err); ok {
 		for k, field := range problem.Errors {
 			if name := flagNames[field.Pointer]; name != "" {
 				problem.Rename(k, name)

@@ -101,8 +101,7 @@ func (f File) read() ([]byte, error) {
 	if err == nil {
 		return data, nil
 	}
-	var at *os.PathError
-	if errors.As(err, &at) {
+	if at, ok := errors.AsType[*os.PathError](err); ok {
 		err = at.Err // the message already includes the path
 	}
 	return nil, f.errorf("cannot read the file (%w); make sure that it exists and is readable by this user", err)
