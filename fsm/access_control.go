@@ -82,16 +82,16 @@ func (StopAccess) apply(tx *Tx) (store.Result, error) {
 type PutAccessSettings struct {
 	// If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`,
 	// supervisors have access to every inbox.
-	RestrictSupervisors *bool `json:"restrict_supervisors" cbor:"1,keyasint,omitempty"`
+	RestrictSupervisors *bool `json:"restrict_supervisors" cbor:"1,keyasint,omitempty" keep:"put,command"`
 	// If `true`, agents can change only their own conversations and claim those of their teams. They
 	// cannot edit contacts, or create conversations, inbound messages and leads.
-	RestrictAgents *bool `json:"restrict_agents" cbor:"2,keyasint,omitempty" since:"10"`
+	RestrictAgents *bool `json:"restrict_agents" cbor:"2,keyasint,omitempty" since:"10" keep:"put,command"`
 	// If `true`, agents, restricted supervisors and scoped tokens see only the contacts, teams, agents and rules of their
 	// own inboxes, and a form's answers are not copied to its contact.
-	IsolateInboxes *bool `json:"isolate_inboxes" cbor:"3,keyasint,omitempty" since:"12"`
+	IsolateInboxes *bool `json:"isolate_inboxes" cbor:"3,keyasint,omitempty" since:"12" keep:"put,command"`
 	// If `true`, people can ask for an email with a link that resets their password. It needs an `smtp` connector and
 	// the cluster's public URL.
-	PasswordReset *bool `json:"password_reset" cbor:"4,keyasint,omitempty" since:"14"`
+	PasswordReset *bool `json:"password_reset" cbor:"4,keyasint,omitempty" since:"14" keep:"put,command"`
 }
 
 // Validate implements Command.

@@ -22,17 +22,23 @@ func findFinalOutcome(s *store.State, it *Item, hash store.KeyHash) (store.Idemp
 }
 
 // LookUpOutcome returns the stored outcome of an item, without applying it. The caller has seen that the item's key is
-// taken, so the item is rejected as a reuse of that key unless the same request is stored under it.
+// taken, so the item is rejected as a reuse of that key unless its client hash, its amendment or its body is stored under it.
 func LookUpOutcome(s *store.State, it Item) (store.Outcome, error) {
 	command, err := DecodeItem(it)
 	if err != nil {
 		return store.Outcome{}, err
 	}
+	byAmendment := it
+	byAmendment.ClientHash = store.KeyHash{}
+	byBody := byAmendment
+	byBody.Amends = nil
 	row, found := findFinalOutcome(s, &it, store.HashOf(it.Key))
-	if !found || row.Request != requestHash(it, command) {
-		return store.Outcome{Rejection: rejectReusedKey()}, nil
+	for _, form := range []Item{it, byAmendment, byBody} {
+		if found && row.Request == requestHash(form, command) {
+			return row.Outcome(), nil
+		}
 	}
-	return row.Outcome(), nil
+	return store.Outcome{Rejection: rejectReusedKey()}, nil
 }
 
 func rejectReusedKey() *store.Rejection {

@@ -217,6 +217,8 @@ func nonZeroCondition(t reflect.Type, at string) string {
 		return at + ` != ""`
 	case reflect.Slice, reflect.Pointer, reflect.Map:
 		return at + " != nil"
+	case reflect.Array:
+		return fmt.Sprintf("%s != [%d]%s{}", at, t.Len(), t.Elem())
 	case reflect.Struct:
 		if _, has := t.MethodByName("IsZero"); has {
 			return "!" + at + ".IsZero()"

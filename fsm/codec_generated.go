@@ -75,6 +75,11 @@ func writeItem(w *store.CodeWriter, v *Item) {
 			writeAmendment(w, &(*v.Amends))
 		}
 	}
+	if v.ClientHash != [16]uint8{} {
+		fields++
+		w.Field(10)
+		store.WriteBytes(w, v.ClientHash[:])
+	}
 	if v.Follows {
 		fields++
 		w.Field(140)
@@ -106,6 +111,8 @@ func readItem(r *store.CodeReader, v *Item) {
 			if store.ReadPointer(r, &v.Amends) {
 				readAmendment(r, &(*v.Amends))
 			}
+		case 10:
+			store.ReadArray(r, v.ClientHash[:])
 		case 140:
 			store.ReadBool(r, &v.Follows)
 		default:

@@ -29,8 +29,9 @@ type PutConnector struct {
 	// links conversations that another connector opened for the same customers.
 	Opens *bool `json:"opens" cbor:"5,keyasint,omitempty"`
 	// Provider-specific settings by name, such as `site`, the address where agents open the help
-	// desk. At most 32. Each connector's documentation page lists its settings.
-	Settings map[string]string `json:"settings" cbor:"6,keyasint,omitempty"`
+	// desk. At most 32. Each connector's documentation page lists its settings. A new `slack`
+	// or `smtp` connector gets `notify`, with the value `work`.
+	Settings map[string]string `json:"settings" cbor:"6,keyasint,omitempty" keep:"always,key=notify,for=kind:slack|smtp"`
 
 	// The provider's secrets by name, such as `app_secret`. At most 8, of up to 4000 bytes each. A
 	// new value replaces the previous one, which stays valid for one more day. An empty value

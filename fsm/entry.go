@@ -62,6 +62,10 @@ type Item struct {
 	// Follows is set if the item must not overtake the preceding item of its entry. If that item
 	// is rejected at the idempotency key limit, so is this one. It needs feature.ItemSequences.
 	Follows bool `cbor:"140,keyasint,omitempty" since:"8"`
+
+	// ClientHash identifies the request under its idempotency key in place of Body, to which a node may have added values. It is
+	// zero if Body or Amends does that. It needs feature.ClientHashes.
+	ClientHash store.KeyHash `cbor:"10,keyasint,omitzero" since:"18"`
 }
 
 // NewItem encodes a command as an item. The caller sets NotAfterMs.

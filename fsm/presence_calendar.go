@@ -27,8 +27,8 @@ type PutCalendar struct {
 
 	// Whether the saved URL stays. Not allowed with `url`.
 	KeepURL bool `json:"keep_url" cbor:"5,keyasint,omitempty" since:"16"`
-	// How titles are read. If omitted, the saved corrections stay.
-	Corrections *store.CalendarCorrections `json:"corrections" cbor:"6,keyasint,omitempty" since:"16"`
+	// How titles are read.
+	Corrections *store.CalendarCorrections `json:"corrections" cbor:"6,keyasint,omitempty" since:"16" keep:"put,command"`
 }
 
 func (c PutCalendar) settings() CalendarSettings {

@@ -21,9 +21,8 @@ type PutRule struct {
 	ID store.RuleID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
-	// The rule's position in the evaluation order, from 1 to 1000000, lowest first. If omitted, an
-	// existing rule keeps its position and a new rule goes last.
-	Place *uint32 `json:"place" cbor:"3,keyasint,omitempty"`
+	// The rule's position in the evaluation order, from 1 to 1000000, lowest first. By default, a new rule goes last.
+	Place *uint32 `json:"place" cbor:"3,keyasint,omitempty" keep:"always,command"`
 
 	store.RuleBody `cbor:"4,keyasint"`
 }

@@ -19,8 +19,8 @@ type PutTeamCalendar struct {
 
 	// Whether the saved URL stays. Not allowed with `url`.
 	KeepURL bool `json:"keep_url" cbor:"5,keyasint,omitempty"`
-	// How titles are read. If omitted, the saved corrections stay.
-	Corrections *store.CalendarCorrections `json:"corrections" cbor:"6,keyasint,omitempty"`
+	// How titles are read.
+	Corrections *store.CalendarCorrections `json:"corrections" cbor:"6,keyasint,omitempty" keep:"put,command"`
 }
 
 func (c PutTeamCalendar) settings() CalendarSettings {

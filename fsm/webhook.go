@@ -62,7 +62,7 @@ type PutWebhook struct {
 	Off bool `json:"off" cbor:"7,keyasint,omitempty"`
 	// An actor, such as `system:crm` for the token `crm`, whose own changes are not sent back to it. What Rondo
 	// decides as a result of them is still sent.
-	SkipActor string `json:"skip_actor" cbor:"13,keyasint,omitempty" since:"12"`
+	SkipActor string `json:"skip_actor" cbor:"13,keyasint,omitempty" since:"12" keep:"put,group=template"`
 
 	WebhookOptions
 	WebhookRequest
@@ -339,7 +339,7 @@ const (
 type WebhookOptions struct {
 	// The content type of the requests: `application/cloudevents+json` or `application/json`. The default is
 	// the first, or the second for a webhook with a secret header. With `body`, it is always `application/json`.
-	ContentType string `json:"content_type" cbor:"8,keyasint,omitempty" since:"10" put:"keep"`
+	ContentType string `json:"content_type" cbor:"8,keyasint,omitempty" since:"10" keep:"always"`
 	// Whether `assignment.changed`, `owner.changed` and placeholders have the names and addresses of the agents and the
 	// contact, and the conversation's attributes. Setting it needs the permission `contacts.read`. The default is false.
 	IncludeDetails bool `json:"include_details" cbor:"9,keyasint,omitempty" since:"10"`

@@ -24,22 +24,22 @@ func WebhookMethods() []string { return []string{"POST", "PUT", "PATCH", "DELETE
 // of the placeholders, which Apply never reads.
 type WebhookRequest struct {
 	// The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`.
-	Method string `json:"method" cbor:"30,keyasint,omitempty" since:"12" enum:"method"`
+	Method string `json:"method" cbor:"30,keyasint,omitempty" since:"12" enum:"method" keep:"put,group=template"`
 	// JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as
 	// `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates.
-	Body string `json:"body" cbor:"31,keyasint,omitempty" since:"12"`
+	Body string `json:"body" cbor:"31,keyasint,omitempty" since:"12" keep:"put,group=template"`
 	// Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false.
-	EscapeChat bool `json:"escape_chat" cbor:"32,keyasint,omitempty" since:"12"`
+	EscapeChat bool `json:"escape_chat" cbor:"32,keyasint,omitempty" since:"12" keep:"put,group=template"`
 	// Fixed headers that are not secret, by name.
-	Headers map[string]string `json:"headers" cbor:"33,keyasint,omitempty" since:"12"`
+	Headers map[string]string `json:"headers" cbor:"33,keyasint,omitempty" since:"12" keep:"put,group=template"`
 	// The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged.
-	SecretHeaders []string `json:"secret_headers" cbor:"34,keyasint,omitempty" since:"12"`
+	SecretHeaders []string `json:"secret_headers" cbor:"34,keyasint,omitempty" since:"12" keep:"put,group=template"`
 	// New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned.
-	SecretHeaderValues map[string]string    `json:"secret_header_values" cbor:"-"`
+	SecretHeaderValues map[string]string    `json:"secret_header_values" cbor:"-" keep:"put,group=template"`
 	SealedHeaders      []store.SecretHeader `json:"-" cbor:"35,keyasint,omitempty" since:"12"`
 	// The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If
 	// omitted, the stored value is kept, provided that `url` is unchanged.
-	URLSecret       string                `json:"url_secret" cbor:"-"`
+	URLSecret       string                `json:"url_secret" cbor:"-" keep:"put,group=template"`
 	SealedURLSecret store.EncryptedSecret `json:"-" cbor:"36,keyasint,omitempty" since:"12"`
 
 	ErasureFields []string `json:"-" cbor:"37,keyasint,omitempty" since:"13"` // the node reads them from the template

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"fmt"
-	"net/http"
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
@@ -41,16 +40,6 @@ func TestPutWithoutAModeKeepsItAndItsTarget(t *testing.T) {
 	wantTexts(t, run.runSteps("inbox assignment.mode null"), `"mode":"rotation"`)
 }
 
-func TestRetriedCreationOfAnInboxIsReplayed(t *testing.T) {
-	run := startEffectRun(t)
-	for range 2 {
-		response := run.send("PUT", "inboxes/web", `{"name":"Web","assignment":{"team":"t"}}`, "Idempotency-Key", "create")
-		if response.status != http.StatusCreated {
-			t.Fatalf("got %d, want %d: %s", response.status, http.StatusCreated, response.body)
-		}
-	}
-}
-
 func TestKeyThatExpiresDuringAPutResetsNothing(t *testing.T) {
 	for _, tc := range []struct{ path, stored, kept string }{
 		{"contacts/kim", `{"name":"First","blocked":true}`, `"blocked":true`},
@@ -65,82 +54,6 @@ func TestKeyThatExpiresDuringAPutResetsNothing(t *testing.T) {
 		}
 		wantTexts(t, run.send("PUT", tc.path, `{"name":"Second"}`, "Idempotency-Key", "reused").body, "idempotency_key_reused")
 		wantTexts(t, run.runSteps("GET "+tc.path), `"name":"First"`, tc.kept)
-	}
-}
-
-func TestUnblockingIsNoRetryOfAPutThatKeptTheBlock(t *testing.T) {
-	run := startEffectRun(t)
-	run.runSteps(`PUT contacts/kim {"name":"Kim","blocked":true}`)
-	for range 2 {
-		wantTexts(t, run.send("PUT", "contacts/kim", `{"name":"Kim"}`, "Idempotency-Key", "reused").body, `"blocked":true`)
-	}
-	unblocked := run.send("PUT", "contacts/kim", `{"name":"Kim","blocked":false}`, "Idempotency-Key", "reused")
-	wantTexts(t, unblocked.body, "idempotency_key_reused")
-}
-
-// inboxWithTaggedFields omits no field that has the tag put:"keep".
-const inboxWithTaggedFields = `{"name":"Web",
-	"assignment":{"mode":"manual","forms":"assign","outside_hours":"assign","reply_goes_to":"inbox"}%s}`
-
-func TestOpeningAnInboxIsNoRetryOfAPutThatKeptItsAccess(t *testing.T) {
-	const inbox = inboxWithTaggedFields
-	for _, foundedAt := range []uint32{16, 17} {
-		run := startEffectRun(t)
-		run.cluster.state.FoundedAt = foundedAt
-		run.runSteps("PUT inboxes/web " + fmt.Sprintf(inbox, `,"access":[{"agent":"a"}]`))
-		put := func(access string) string {
-			return run.send("PUT", "inboxes/web", fmt.Sprintf(inbox, access), "Idempotency-Key", "reused").body
-		}
-		wantTexts(t, put(""), `"agent":"a"`)
-		wantTexts(t, put(`,"access":[]`), "idempotency_key_reused")
-		run.runSteps(`PATCH inboxes/web {"assignment":{"close_inactive_days":3}}`)
-		wantTexts(t, put(""), `"agent":"a"`, `"close_inactive_days":3`)
-	}
-}
-
-func TestPutDuringTheUpgradeIsReplayedAfterIt(t *testing.T) {
-	run := startEffectRun(t)
-	run.cluster.state.FoundedAt = 16
-	for _, level := range []uint32{16, 17} {
-		run.cluster.state.FeatureLevel = level
-		response := run.send("PUT", "inboxes/web", `{"name":"Web","assignment":{"team":"t"}}`, "Idempotency-Key", "create")
-		if response.status != http.StatusCreated {
-			t.Fatalf("level %d: got %d, want %d: %s", level, response.status, http.StatusCreated, response.body)
-		}
-	}
-}
-
-func TestPutThatKeepsARestrictionDuringTheUpgradeIsReplayed(t *testing.T) {
-	for _, tc := range []struct{ path, body, restricted, open string }{
-		{"contacts/kim", `{"name":"Kim"%s}`, `"blocked":true`, `"blocked":false`},
-		{"inboxes/web", inboxWithTaggedFields, `"access":[{"agent":"a"}]`, `"access":[]`},
-	} {
-		run := startEffectRun(t)
-		run.cluster.state.FoundedAt, run.cluster.state.FeatureLevel = 16, 16
-		put := func(field string) string {
-			return run.send("PUT", tc.path, fmt.Sprintf(tc.body, field), "Idempotency-Key", "reused").body
-		}
-		run.send("PUT", tc.path, fmt.Sprintf(tc.body, ","+tc.restricted))
-		wantTexts(t, put(""), `"revision"`, "!"+tc.open)
-		run.send("PATCH", tc.path, "{"+tc.open+"}")
-		for _, level := range []uint32{16, 17} {
-			run.cluster.state.FeatureLevel = level
-			wantTexts(t, put(""), tc.open)
-			wantTexts(t, put(","+tc.open), "idempotency_key_reused")
-		}
-	}
-}
-
-// An earlier release stored the same command for both bodies.
-func TestOmittedDefaultIsAnotherRequestInANewCluster(t *testing.T) {
-	const team = `{"name":"U","escalations":[{"when":"no_reply","after_seconds":60,"do":"next"%s}]}`
-	for foundedAt, want := range map[uint32]int{16: http.StatusCreated, 17: http.StatusUnprocessableEntity} {
-		run := startEffectRun(t)
-		run.cluster.state.FoundedAt = foundedAt
-		run.send("PUT", "teams/u", fmt.Sprintf(team, `,"hours":"always"`), "Idempotency-Key", "reused")
-		if got := run.send("PUT", "teams/u", fmt.Sprintf(team, ""), "Idempotency-Key", "reused"); got.status != want {
-			t.Errorf("founded at level %d: got %d, want %d: %s", foundedAt, got.status, want, got.body)
-		}
 	}
 }
 
@@ -241,4 +154,20 @@ func TestNodeThatIsBehindAppliesNoDefaultToAnExistingInbox(t *testing.T) {
 	run.runSteps(`PUT inboxes/web {"name":"Web","assignment":{"mode":"manual","team":"t"}}`)
 	response := doRequest(lagging, "PUT", "/v1/inboxes/web", `{"name":"Renamed","assignment":{"team":"t"}}`)
 	wantTexts(t, response.body, `"name":"Renamed"`, `"mode":"manual"`)
+}
+
+func TestNotifierGetsItsDefaultOnlyAtCreation(t *testing.T) {
+	const put = `PUT connectors/n {"name":"N","kind":"slack"%s}`
+	unstated, chosen := fmt.Sprintf(put, ""), fmt.Sprintf(put, `,"settings":{"notify":"chosen"}`)
+	for _, tc := range []struct{ steps, want string }{
+		{unstated, `"settings":{"notify":"work"}`},
+		{unstated + ";" + unstated, `"settings":{"notify":"work"}`},
+		{unstated + ";" + fmt.Sprintf(put, `,"settings":{"language":"de"}`), `"settings":{"language":"de","notify":"work"}`},
+		{chosen + ";" + unstated, `"settings":{"notify":"chosen"}`},
+		{chosen + "; DELETE connectors/n;" + unstated, `"settings":{"notify":"work"}`},
+		{unstated + `; PATCH connectors/n {"settings":{"notify":null}};` + unstated, `"legacy_defaults":{"notify":"chosen"}`},
+		{unstated + `; PUT connectors/n {"name":"N","kind":"telegram","inbox":"i"}`, `"settings":{}`},
+	} {
+		wantTexts(t, startEffectRun(t).runSteps(tc.steps), tc.want)
+	}
 }

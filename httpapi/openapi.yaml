@@ -40552,7 +40552,7 @@ paths:
       operationId: putWebhook
       tags: [webhooks]
       summary: Create or replace a webhook
-      description: Sends future events, as in `GET /v1/events`, to another system with one request per event. Requests are signed according to the Standard Webhooks specification. The signing `secret` is returned only once, so store it now. If you send your own `secret`, none is returned. Replacing an existing webhook keeps its delivery position and its secret. It also keeps its template, if you omit all of `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret` and `skip_actor`. If you send a new secret, both sign for one day. A host that the nodes may not call is rejected, unless the webhook is `off`.
+      description: Sends future events, as in `GET /v1/events`, to another system with one request per event. Requests are signed according to the Standard Webhooks specification. The signing `secret` is returned only once, so store it now. If you send your own `secret`, none is returned. Replacing an existing webhook keeps its delivery position and its secret. If you send a new secret, both sign for one day. A host that the nodes may not call is rejected, unless the webhook is `off`.
       x-permission: webhooks.write
       parameters:
         - name: id
@@ -42939,7 +42939,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether the agent is suspended. `PUT` keeps the stored value if you omit this field, and false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
+          description: Whether the agent is suspended; false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept. `PUT` keeps the stored value if you omit this field.
         languages:
           type: array
           maxItems: 32
@@ -44881,7 +44881,7 @@ components:
             nullable: true
           nullable: true
           x-omitempty: true
-          description: Provider-specific settings by name, such as `site`, the address where agents open the help desk. At most 32. Each connector's documentation page lists its settings.
+          description: Provider-specific settings by name, such as `site`, the address where agents open the help desk. At most 32. Each connector's documentation page lists its settings. A new `slack` or `smtp` connector gets `notify`, with the value `work`. `PUT` keeps the stored value if you omit `notify` and `kind` is `slack` or `smtp`.
           maxProperties: 32
         secrets:
           type: object
@@ -48373,21 +48373,21 @@ components:
           enum: [manual, rotation, default_assignee, null]
           nullable: true
           x-omitempty: true
-          description: '`rotation`: conversations go to the next member of `team` in turn. `manual`: agents claim them. `default_assignee`: they all go to `agent`, without a turn. The default is `rotation` if there is a `team`, and otherwise `manual`. A PUT that omits the mode also keeps the `team` or `agent` that the mode needs. `PUT` keeps the stored value if you omit this field.'
+          description: '`rotation`: conversations go to the next member of `team` in turn. `manual`: agents claim them. `default_assignee`: they all go to `agent`, without a turn. The default is `rotation` if there is a `team`, and otherwise `manual`. `PUT` keeps the stored value if you omit this field.'
         team:
           type: string
           maxLength: 64
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: The id of the team. Required for `rotation`. In the other modes, it is the team that the conversations belong to.
+          description: The id of the team. Required for `rotation`. In the other modes, it is the team that the conversations belong to. `PUT` keeps the stored value if you omit this field and `mode`, which is stored as `rotation`.
         agent:
           type: string
           maxLength: 64
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           x-omitempty: true
-          description: The id of the default assignee. Required for `default_assignee`. In another mode it is ignored, with a warning.
+          description: The id of the default assignee. Required for `default_assignee`. In another mode it is ignored, with a warning. `PUT` keeps the stored value if you omit this field and `mode`, which is stored as `default_assignee`.
         assign_unknown:
           type: boolean
           nullable: true
@@ -48488,7 +48488,7 @@ components:
           enum: [use, ignore, null]
           nullable: true
           x-omitempty: true
-          description: With `use` (the default), a form's lead goes to the owner of its contact or account, and otherwise makes its assignee the owner. With `ignore` it does neither, which suits a support form. If omitted, an existing inbox keeps its value. `PUT` keeps the stored value if you omit this field.
+          description: With `use` (the default), a form's lead goes to the owner of its contact or account, and otherwise makes its assignee the owner. With `ignore` it does neither, which suits a support form. `PUT` keeps the stored value if you omit this field.
         unclaimed_waits:
           type: string
           enum: [alert, list, ignore, null]
@@ -52873,22 +52873,22 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`, supervisors have access to every inbox.
+          description: If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`, supervisors have access to every inbox. `PUT` keeps the stored value if you omit this field.
         restrict_agents:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: If `true`, agents can change only their own conversations and claim those of their teams. They cannot edit contacts, or create conversations, inbound messages and leads.
+          description: If `true`, agents can change only their own conversations and claim those of their teams. They cannot edit contacts, or create conversations, inbound messages and leads. `PUT` keeps the stored value if you omit this field.
         isolate_inboxes:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: If `true`, agents, restricted supervisors and scoped tokens see only the contacts, teams, agents and rules of their own inboxes, and a form's answers are not copied to its contact.
+          description: If `true`, agents, restricted supervisors and scoped tokens see only the contacts, teams, agents and rules of their own inboxes, and a form's answers are not copied to its contact. `PUT` keeps the stored value if you omit this field.
         password_reset:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: If `true`, people can ask for an email with a link that resets their password. It needs an `smtp` connector and the cluster's public URL.
+          description: If `true`, people can ask for an email with a link that resets their password. It needs an `smtp` connector and the cluster's public URL. `PUT` keeps the stored value if you omit this field.
     PutAccount:
       type: object
       description: Creates or replaces a saved account. The change applies to later conversations; it moves no assigned conversation and changes no contact's owner.
@@ -53008,7 +53008,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether the agent is suspended. `PUT` keeps the stored value if you omit this field, and false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
+          description: Whether the agent is suspended; false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept. `PUT` keeps the stored value if you omit this field.
         languages:
           type: array
           maxItems: 32
@@ -53118,7 +53118,7 @@ components:
             - $ref: '#/components/schemas/CalendarCorrections'
           nullable: true
           x-omitempty: true
-          description: How titles are read. If omitted, the saved corrections stay.
+          description: How titles are read. `PUT` keeps the stored value if you omit this field.
     PutConnector:
       type: object
       description: Creates or replaces a connector. Secrets that the request does not mention are kept.
@@ -53162,7 +53162,7 @@ components:
             pattern: ^[^\x00-\x1F\x7F-\x9F]*$
           nullable: true
           x-omitempty: true
-          description: Provider-specific settings by name, such as `site`, the address where agents open the help desk. At most 32. Each connector's documentation page lists its settings.
+          description: Provider-specific settings by name, such as `site`, the address where agents open the help desk. At most 32. Each connector's documentation page lists its settings. A new `slack` or `smtp` connector gets `notify`, with the value `work`. `PUT` keeps the stored value if you omit `notify` and `kind` is `slack` or `smtp`.
         secrets:
           type: object
           maxProperties: 8
@@ -53677,7 +53677,7 @@ components:
           maximum: 1000000
           nullable: true
           x-omitempty: true
-          description: The rule's position in the evaluation order, from 1 to 1000000, lowest first. If omitted, an existing rule keeps its position and a new rule goes last.
+          description: The rule's position in the evaluation order, from 1 to 1000000, lowest first. By default, a new rule goes last. `PUT` keeps the stored value if you omit this field.
         "on":
           type: object
           allOf:
@@ -53809,7 +53809,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether members can see their own turns, at `GET /v1/reports/my-turns`. If omitted, an existing team keeps the current value, and a new team gets true.
+          description: Whether members can see their own turns, at `GET /v1/reports/my-turns`. The default is true. `PUT` keeps the stored value if you omit this field.
         when_away:
           type: string
           enum: [keep, next_message, at_once, null]
@@ -53928,7 +53928,7 @@ components:
             - $ref: '#/components/schemas/CalendarCorrections'
           nullable: true
           x-omitempty: true
-          description: How titles are read. If omitted, the saved corrections stay.
+          description: How titles are read. `PUT` keeps the stored value if you omit this field.
     PutToken:
       type: object
       description: Creates or replaces a token. An existing token keeps its secrets.
@@ -54137,17 +54137,17 @@ components:
           enum: [POST, PUT, PATCH, DELETE, null]
           nullable: true
           x-omitempty: true
-          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`. `PUT` keeps the stored value if you omit this field, and also omit `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.'
+          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.'
         body:
           type: string
           nullable: true
           x-omitempty: true
-          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates. `PUT` keeps the stored value if you omit this field, and also omit `method`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.
         escape_chat:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.
         headers:
           type: object
           maxProperties: 16
@@ -54155,26 +54155,26 @@ components:
             type: string
           nullable: true
           x-omitempty: true
-          description: Fixed headers that are not secret, by name. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: Fixed headers that are not secret, by name. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `secret_headers`, `secret_header_values`, `url_secret`.
         secret_headers:
           type: array
           items:
             type: string
           nullable: true
           x-omitempty: true
-          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `headers`, `secret_header_values`, `url_secret`.
         secret_header_values:
           type: object
           additionalProperties:
             type: string
           nullable: true
           x-omitempty: true
-          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `url_secret`, `skip_actor`.
+          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `url_secret`.
         url_secret:
           type: string
           nullable: true
           x-omitempty: true
-          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `skip_actor`.
+          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`.
         secret:
           type: string
           nullable: true
@@ -55813,7 +55813,7 @@ components:
           maximum: 1000000
           nullable: true
           x-omitempty: true
-          description: The rule's position in the evaluation order, from 1 to 1000000, lowest first. If omitted, an existing rule keeps its position and a new rule goes last.
+          description: The rule's position in the evaluation order, from 1 to 1000000, lowest first. By default, a new rule goes last.
         "on":
           type: object
           allOf:
@@ -58172,7 +58172,7 @@ components:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether members can see their own turns, at `GET /v1/reports/my-turns`. If omitted, an existing team keeps the current value, and a new team gets true.
+          description: Whether members can see their own turns, at `GET /v1/reports/my-turns`. The default is true. `PUT` keeps the stored value if you omit this field.
         when_away:
           type: string
           enum: [keep, next_message, at_once, null]
@@ -59886,17 +59886,17 @@ components:
           enum: [POST, PUT, PATCH, DELETE, null]
           nullable: true
           x-omitempty: true
-          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`. `PUT` keeps the stored value if you omit this field, and also omit `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.'
+          description: 'The HTTP method: `POST`, the default, `PUT`, `PATCH` or `DELETE`. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.'
         body:
           type: string
           nullable: true
           x-omitempty: true
-          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates. `PUT` keeps the stored value if you omit this field, and also omit `method`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: JSON text to send instead of the event, at most 8192 bytes. Its string values can have placeholders, such as `{{contact.email}}` or `{{owner.name|nobody}}`. See /manual/webhook-templates. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.
         escape_chat:
           type: boolean
           nullable: true
           x-omitempty: true
-          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: Whether `body` is a chat message, in which a customer's text must create no mention or link. The default is false. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `headers`, `secret_headers`, `secret_header_values`, `url_secret`.
         headers:
           type: object
           additionalProperties:
@@ -59904,7 +59904,7 @@ components:
             nullable: true
           nullable: true
           x-omitempty: true
-          description: Fixed headers that are not secret, by name. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `secret_headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: Fixed headers that are not secret, by name. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `secret_headers`, `secret_header_values`, `url_secret`.
           maxProperties: 16
         secret_headers:
           type: array
@@ -59912,7 +59912,7 @@ components:
             type: string
           nullable: true
           x-omitempty: true
-          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_header_values`, `url_secret`, `skip_actor`.
+          description: The names of the secret headers. Each keeps its stored value, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `headers`, `secret_header_values`, `url_secret`.
         secret_header_values:
           type: object
           additionalProperties:
@@ -59920,12 +59920,12 @@ components:
             nullable: true
           nullable: true
           x-omitempty: true
-          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `url_secret`, `skip_actor`.
+          description: New values of secret headers, by name. The names are added to `secret_headers`. The values are never returned. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `url_secret`.
         url_secret:
           type: string
           nullable: true
           x-omitempty: true
-          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`, `skip_actor`.
+          description: The value of `{{secret}}` in `url`, for a receiver whose URL contains its key. It is never returned. If omitted, the stored value is kept, provided that `url` is unchanged. `PUT` keeps the stored value if you omit this field, and also omit `skip_actor`, `method`, `body`, `escape_chat`, `headers`, `secret_headers`, `secret_header_values`.
         secret:
           type: string
           nullable: true

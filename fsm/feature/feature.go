@@ -549,3 +549,8 @@ const (
 const (
 	ListsOfLeaversClose Feature = 17 // An inbox's empty list accepts deleted agents alone, so that it does not stay open to everyone.
 )
+
+// Level 18.
+const (
+	ClientHashes Feature = 18 // The PUT of a resource is identified by what its client sent.
+)

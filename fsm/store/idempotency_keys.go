@@ -207,7 +207,7 @@ func HashOf(b []byte) KeyHash {
 // An IdempotencyRow stores an item's outcome under its idempotency key.
 type IdempotencyRow struct {
 	Hash      KeyHash     `cbor:"1,keyasint"`
-	Request   KeyHash     `cbor:"2,keyasint"` // hash of kind, body or Amendment, and precondition; see requestHash
+	Request   KeyHash     `cbor:"2,keyasint"` // hash of the kind, the request and the precondition; see requestHash
 	ExpiresMs int64       `cbor:"3,keyasint"`
 	Created   bool        `cbor:"4,keyasint,omitempty"`
 	Subject   ResourceRef `cbor:"5,keyasint"`

@@ -5,8 +5,8 @@ import "github.com/rondohq/rondo/fsm/feature"
 // A notifier's setting that says what it sends to agents who have made no choice, and its values.
 const (
 	NotifySetting = "notify"
-	NotifyOfWork  = "work"   // work that needs the agent, and alerts
-	NotifyChosen  = "chosen" // nothing; the default
+	NotifyOfWork  = "work"   // work that needs the agent, and alerts; nodes give it to a new notifier
+	NotifyChosen  = "chosen" // nothing, as without the setting
 )
 
 // A defaultChannelsKey is a key in the index of the notifiers with NotifyOfWork.

@@ -15,7 +15,7 @@ type RuleBody struct {
 	EvenIfOwned bool `json:"even_if_owned,omitempty" cbor:"4,keyasint,omitempty"`
 	// With `respect` (the default), the rule picks the team for a conversation that arrives outside office hours, and the inbox's
 	// `outside_hours` applies. With `ignore`, the rule assigns at any time.
-	OfficeHours string `json:"office_hours,omitempty" cbor:"40,keyasint,omitempty" since:"14" enum:"office hours" put:"keep"`
+	OfficeHours string `json:"office_hours,omitempty" cbor:"40,keyasint,omitempty" since:"14" enum:"office hours" keep:"always"`
 }
 
 // The values of RuleBody.OfficeHours. A stored rule without a value ignores the hours.

@@ -79,6 +79,7 @@ var importTable = map[string]importRow{
 	"httpapi/manual":     {},
 	"httpapi/reference":  {},
 	"httpapi/proof":      {},
+	"httpapi/omitted":    {code: []string{"fsm", "fsm/store"}},
 	"httpapi/connectors/helpdesk": {
 		code:  []string{"fsm", "fsm/store", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/webhook/templates"},
 		tests: []string{"httpapi/..."},
@@ -114,7 +115,8 @@ var apiLayers = []string{
 func init() {
 	row := importTable["httpapi"]
 	row.code = []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "fsm/simulate", "httpapi/auth/...",
-		"httpapi/clusterhealth", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop/...", "httpapi/limit/...", "httpapi/proof", "httpapi/webhook/..."}
+		"httpapi/clusterhealth", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop/...", "httpapi/limit/...", "httpapi/omitted",
+		"httpapi/proof", "httpapi/webhook/..."}
 	row.code = append(row.code, "fsm/sentence")
 	for _, name := range apiLayers {
 		importTable["httpapi/internal/"+name] = row

@@ -36,6 +36,9 @@ var creationCases = []creationCase{
 	{noun: "rule", plural: "rules", body: `{"name":"X","on":{"on":"conversation_opened"},"steps":[{"close":{}}]}`, flags: "-"},
 	{noun: "webhook", plural: "webhooks", body: `{"name":"X","url":"https://crm.example.com/","off":true}`,
 		flags: "--url https://crm.example.com/ --off"},
+	{noun: "connector", plural: "connectors", body: `{"name":"X","kind":"slack","settings":{"console":"https://r.example.com"}}`,
+		flags: "slack --setting console=https://r.example.com --secret bot_token=env:BOT_TOKEN"},
+	{noun: "connector", plural: "connectors", body: `{"name":"X","kind":"form","inbox":"web"}`, flags: "form --inbox web"},
 }
 
 // TestEveryWayOfCreatingAResourceHasTheSameDefaults leaves the console to defaults.test.mjs.
@@ -46,19 +49,20 @@ func TestEveryWayOfCreatingAResourceHasTheSameDefaults(t *testing.T) {
 	run := func(input, line string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), rondoBinary, strings.Split(strings.TrimSpace(line), " ")...)
-		cmd.Env = append(os.Environ(), "RONDO_SERVERS="+node.url, "GORACE="+raceExitImmediately)
+		cmd.Env = append(os.Environ(), "RONDO_SERVERS="+node.url, "BOT_TOKEN=xoxb-1", "GORACE="+raceExitImmediately)
 		cmd.Stdin = strings.NewReader(input)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("rondo %s: %v\n%s", line, err, out)
 		}
 	}
 	run("", "team create sales --members ana --create-agents")
+	run("", "inbox create web --team sales")
 	for i, c := range creationCases {
 		idFor := func(way string) string { return way + string(rune('a'+i)) }
 		withID := func(text, way string) string { return strings.ReplaceAll(text, "ID", idFor(way)) }
 		readSettings := func(way string) any {
 			view, _ := getJSON(t, node, "/v1/"+c.plural+"/"+idFor(way)).(map[string]any)
-			for _, field := range []string{"revision", "place", "secrets", "deliveries", "known_until"} {
+			for _, field := range []string{"revision", "place", "secrets", "secrets_set", "deliveries", "known_until"} {
 				delete(view, field)
 			}
 			if presence, hasPresence := view["presence"].(map[string]any); hasPresence {
@@ -69,11 +73,14 @@ func TestEveryWayOfCreatingAResourceHasTheSameDefaults(t *testing.T) {
 		}
 
 		node.requestWithRetry(t, http.MethodPut, "/v1/"+c.plural+"/"+idFor("api"), withID(c.body, "api")).want(t, http.StatusCreated, "{}")
-		run(withID(c.body, "file"), c.noun+" create -f - "+idFor("file"))
 		run(withID(`{"`+c.plural+`":{"ID":`+c.body+"}}", "apply"), "apply -f -")
-		ways := []string{"file", "apply"}
+		ways, id := []string{"apply"}, "--id ID" // connector create takes the kind as its argument, and no file
+		if c.noun != "connector" {
+			run(withID(c.body, "file"), c.noun+" create -f - "+idFor("file"))
+			ways, id = append(ways, "file"), "ID"
+		}
 		if c.flags != "-" {
-			run("", withID(c.noun+" create ID --name X "+c.flags, "flags"))
+			run("", withID(c.noun+" create "+id+" --name X "+c.flags, "flags"))
 			ways = append(ways, "flags")
 		}
 		if c.spreadsheet != "" {

@@ -27,7 +27,7 @@ var (
 
 	notify = Value{
 		Name:     store.NotifySetting,
-		Where:    "what agents get unless they choose otherwise: work (work that needs them, and alerts) or chosen (nothing)",
+		Where:    "what agents get unless they choose otherwise: work (work that needs them, and alerts; the default) or chosen (nothing)",
 		validate: validateOneOf(store.NotifyOfWork, store.NotifyChosen),
 	}
 	details = Value{

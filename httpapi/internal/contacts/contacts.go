@@ -2,7 +2,6 @@ package contacts
 
 import (
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/conversations"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -21,23 +20,10 @@ var ContactResource = rest.Resource[store.ContactID, store.ContactHandle, store.
 	SetWarnings:  func(view *render.ContactView, warnings []render.WarningView) { view.Warnings = warnings },
 
 	WarnOfRequest: warnOfSavedContact,
-	Prepare:       copyStoredBlock,
-	KeptByApply:   "blocked",
 }
 
 func noteOmittedBlock(c *rest.Request, put *fsm.PutContact) {
-	put.KeepsBlock = !put.Blocked && c.KeepsField("blocked")
-}
-
-// copyStoredBlock keeps a block while the cluster is still being upgraded, and Apply cannot.
-func copyStoredBlock(a *rest.API, put *fsm.PutContact) error {
-	v, release := a.Cluster.Borrow(0)
-	defer release()
-	if put.KeepsBlock && !v.Has(feature.OmissionsKeep) {
-		contact, _ := v.Contacts.ByID(put.ID)
-		put.Blocked, put.KeepsBlock = contact.Blocked, false
-	}
-	return nil
+	put.KeepsBlock = c.LeavesToCommand("blocked")
 }
 
 var contactRoutes = append([]rest.Route{

@@ -150,6 +150,9 @@ func viewConnector(v *store.State, row store.Connector) connectorView {
 	if row.Kind == fsm.FormKind && !row.LabelsAnswers {
 		view.LegacyDefaults = map[string]string{ingest.AnswerKeysSetting: ingest.OriginalKeys}
 	}
+	if store.ChannelOfNotifierKind(row.Kind) != 0 && row.Setting(store.NotifySetting) == "" {
+		view.LegacyDefaults = map[string]string{store.NotifySetting: store.NotifyChosen}
+	}
 	for _, s := range row.Settings {
 		view.Settings[s.Name] = s.Value
 	}

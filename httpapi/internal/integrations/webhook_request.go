@@ -115,15 +115,6 @@ func reportTemplateErrors(c *rest.Request, put *fsm.PutWebhook) {
 	}
 }
 
-// setWebhookDefaults chooses plain JSON for a webhook with a secret header. Such a header is for low-code tools, which
-// parse nothing else.
-func setWebhookDefaults(_ *store.State, put *fsm.PutWebhook) {
-	hasSecretHeader := put.HeaderName != "" || len(put.SecretHeaderValues) > 0
-	if hasSecretHeader && put.ContentType == "" {
-		put.ContentType = store.PlainJSON
-	}
-}
-
 // prepareWebhookRequest encrypts the secrets of the headers and the URL. It also clears the default content
 // type and method, which older feature levels then accept.
 func prepareWebhookRequest(ctx context.Context, a *rest.API, c *fsm.PutWebhook) (err error) {

@@ -29,12 +29,10 @@ var webhookResource = rest.Resource[store.WebhookID, store.WebhookHandle, store.
 	CommandInput: rest.NewCommandInput(reportUnknownEventTypes, reportTemplateErrors),
 	Computed:     []string{"secret", "secrets", "off_because", "deliveries", "warnings", "created_by"},
 	Prepare:      prepareWebhookUpdate,
-	SetDefaults:  setWebhookDefaults,
 	SetWarnings: func(view *webhookView, warnings []render.WarningView) {
 		view.Warnings = append(view.Warnings, warnings...)
 	},
-	WarnOfPut:    warnOfMissedLeads,
-	KeptTogether: []string{"method", "body", "escape_chat", "headers", "secret_headers", "secret_header_values", "url_secret", "skip_actor"},
+	WarnOfPut: warnOfMissedLeads,
 }
 
 // resendAction warns if the events that it has queued are not sent yet.
@@ -47,7 +45,7 @@ var resendAction = rest.CommandAction[fsm.ResendDeliveries](func(d rest.Applied)
 	return view, err
 })
 
-var putWebhookAction = withHostWarnings(webhookResource.KeepNewerFields(putWebhook))
+var putWebhookAction = withHostWarnings(webhookResource.PutActionWith(putWebhook))
 
 const webhookSecretText = "Requests are signed according to the Standard Webhooks specification. The signing `secret` is returned only " +
 	"once, so store it now. If you send your own `secret`, none is returned."
@@ -58,8 +56,6 @@ var webhookRoutes = []rest.Route{
 			ID: "putWebhook", Summary: "Create or replace a webhook", Statuses: rest.OKOrCreated,
 			Description: "Sends future events, as in `GET /v1/events`, to another system with one request per event. " +
 				webhookSecretText + " Replacing an existing webhook keeps its delivery position and its secret. " +
-				"It also keeps its template, if you omit all of `method`, `body`, `escape_chat`, `headers`, `secret_headers`, " +
-				"`secret_header_values`, `url_secret` and `skip_actor`. " +
 				"If you send a new secret, both " +
 				"sign for one day. A host that the nodes may not call is rejected, unless the webhook is `off`.",
 			Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyWebhooks, store.NotPermitted, store.UpgradeUnfinished},

@@ -3,49 +3,43 @@
 package openapi
 
 import (
-	"slices"
+	"net/http"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/rondohq/rondo/httpapi/internal/rest"
-	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/omitted"
 )
 
-// markKeptFields says of each field that rest.Resource.KeepNewerFields keeps that it does so. It runs after all routes,
-// because several can generate the same schema.
+// markKeptFields says of each kept field that PUT keeps it. It runs after all routes, because several can generate the same schema.
 func (g *generator) markKeptFields() {
 	for _, rt := range g.routes {
-		if !rt.KeepsFields {
+		if rt.Method != http.MethodPut || rt.BodyType == nil {
 			continue
 		}
-		schema := lookupKey(g.schemas, g.inputName(rt.BodyType.String()))
-		g.markKeptFieldsOf(schema, strictjson.ShapeOfType(rt.BodyType))
-		for _, name := range rt.KeptTogether {
-			others := slices.DeleteFunc(slices.Clone(rt.KeptTogether), func(other string) bool { return other == name })
-			addSentence(lookupKey(schema, "properties", name), keptText+", and also omit `"+strings.Join(others, "`, `")+"`.")
+		fields := omitted.KeptFieldsOf(rt.BodyType)
+		for _, field := range fields {
+			property, subject := lookupKey(g.schemas, g.inputName(rt.BodyType.String())), "this field"
+			for _, name := range field.Path {
+				if inner := lookupKey(g.resolveSchema(property), "properties", name); inner != nil {
+					property = inner
+				} else {
+					subject = "`" + name + "`" // the entry of a map
+				}
+			}
+			addSentence(property, "`PUT` keeps the stored value if you omit "+subject+fields.DescribeCondition(field)+".")
 		}
 	}
 }
 
-const keptText = "`PUT` keeps the stored value if you omit this field"
-
-func (g *generator) markKeptFieldsOf(schema *yaml.Node, shape *strictjson.Shape) {
+func (g *generator) resolveSchema(schema *yaml.Node) *yaml.Node {
 	if all := lookupKey(schema, "allOf"); all != nil {
 		schema = all.Content[0]
 	}
 	if name := referencedComponent(schema); name != "" {
-		schema = lookupKey(g.schemas, name)
+		return lookupKey(g.schemas, name)
 	}
-	omitted := shape.ListOmittedFields(nil, rest.FirstKeptLevel)
-	for name, field := range shape.Fields {
-		property := lookupKey(schema, "properties", name)
-		if slices.ContainsFunc(omitted, func(kept strictjson.OmittedField) bool { return slices.Equal(kept.Path, []string{name}) }) {
-			addSentence(property, keptText+".")
-		} else if len(field.Shape.Fields) > 0 && !field.Shape.IsTree() {
-			g.markKeptFieldsOf(property, field.Shape)
-		}
-	}
+	return schema
 }
 
 func addSentence(property *yaml.Node, sentence string) {

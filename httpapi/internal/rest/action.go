@@ -18,10 +18,8 @@ type Action struct {
 	BodyType     reflect.Type // request body type; nil: no body
 	ResponseType reflect.Type // response type, or the item type of a list
 	IsList       bool
-	MaxBodyBytes int      // body size limit; 0: strictjson.MaxBodyBytes
-	HasFormBody  bool     // the body is ContentTypeForm, and the handler parses it
-	KeepsFields  bool     // see KeepNewerFields
-	KeptTogether []string // see Resource
+	MaxBodyBytes int  // body size limit; 0: strictjson.MaxBodyBytes
+	HasFormBody  bool // the body is ContentTypeForm, and the handler parses it
 	isReport     bool
 	isUpload     bool
 	extraTime    time.Duration

@@ -23,8 +23,9 @@ func (c *Request) RetryOnConflict(attempt func() (Response, error)) (Response, e
 	borrowedBefore := len(c.Borrowed)
 	for {
 		got, err := attempt()
-		var p *Problem
-		if !errors.As(err, &p) || p.Body.Code != string(store.Outdated) || c.Ctx.Err() != nil || time.Now().After(retryUntil) {
+		p, isRejected := errors.AsType[*Problem](err)
+		isOutOfTime := c.Ctx.Err() != nil || time.Now().After(retryUntil)
+		if !isRejected || p.Body.Code != string(store.Outdated) || isOutOfTime {
 			return got, err
 		}
 		outdated := c.Borrowed[borrowedBefore:]

@@ -9,6 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/omitted"
 )
 
 // A PATCH (RFC 7396) is implemented as a PUT of the GET view with the changes merged in. The PUT
@@ -51,15 +52,12 @@ func (n Patchable) patch(a *API, c *Request) (Response, error) {
 }
 
 // StatedValue returns the value of a field in the body that the caller has sent with a PUT or a PATCH, or nil.
-func (c *Request) StatedValue(path ...string) any { return valueAt(c.statedFields(), path) }
-
-// KeepsField reports whether a top-level field keeps its value because the client has left it out, which differs from sending null.
-func (c *Request) KeepsField(name string) bool {
-	_, isStated := c.statedFields()[name]
-	return !isStated && !c.keepsNothing
-}
+func (c *Request) StatedValue(path ...string) any { return omitted.ValueAt(c.statedFields(), path) }
 
 func (c *Request) statedFields() map[string]any {
+	if c.sentPut != nil {
+		return c.sentPut.fields
+	}
 	body := c.Body
 	if c.patch != nil {
 		body = c.patch

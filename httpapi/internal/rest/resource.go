@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/omitted"
 )
 
 // A Resource describes a configurable resource, and provides its GET, list, PUT, PATCH and revision
@@ -35,22 +36,6 @@ type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command
 
 	// WarnOfNodeSettings returns the warnings of a PUT or a PATCH that depend on this node's settings. It may be nil.
 	WarnOfNodeSettings func(*API, Applied) []render.WarningView
-
-	// KeptTogether lists fields from before FirstKeptLevel that a PUT keeps if it omits all of them.
-	KeptTogether []string
-
-	// KeptByApply names a field whose value the command itself keeps if a PUT omits it. It may be empty.
-	KeptByApply string
-
-	// ListAlsoKept returns the paths of further fields that a PUT keeps, given its body and the stored fields. It may be nil.
-	ListAlsoKept func(stated, stored map[string]any) [][]string
-
-	// SetDefaults fills in the defaults that differ from a field's zero value. It may be nil.
-	//
-	// Invariant: in the log, an omitted field means what it meant in the first release that had it. The node therefore writes
-	// today's default into the command, and no client has defaults of its own. Give such a field the tag put:"keep", so
-	// that a default changes no existing resource.
-	SetDefaults func(*store.State, *P)
 }
 
 // A ResourceTable holds the rows of one kind of resource.
@@ -183,7 +168,7 @@ func (n *Resource[ID, H, R, V, P]) renderChangedWithWarnings(d Applied, more []r
 
 // PutAction returns the action that creates or replaces a resource.
 func (n *Resource[ID, H, R, V, P]) PutAction() Action {
-	return n.KeepNewerFields(n.Patchable().put)
+	return n.PutActionWith(n.Patchable().put)
 }
 
 func (n *Resource[ID, H, R, V, P]) write(a *API, c *Request, command P) (Response, error) {
@@ -208,21 +193,20 @@ func (n *Resource[ID, H, R, V, P]) write(a *API, c *Request, command P) (Respons
 	return d.Response(view), nil
 }
 
-// FillDefaults completes a command with SetDefaults.
+// FillDefaults completes a command with omitted.SetDefaults.
 func (n *Resource[ID, H, R, V, P]) FillDefaults(a *API, c *Request, command *P) error {
-	if n.SetDefaults == nil || c.skipsDefaults {
-		return nil
-	}
 	if err := a.AwaitFirstLeaderContact(c); err != nil { // a default can depend on the feature level
 		return err
 	}
 	v, release := a.Cluster.Borrow(0)
 	defer release()
-	n.SetDefaults(v, command)
+	_, exists := n.Rows(v).ByID(ID(c.Path["id"]))
+	isNew := !exists || c.Precondition.Kind == fsm.MustNotExist
+	omitted.SetDefaults(v, command, isNew && !c.actsAsPreviousRelease)
 	return nil
 }
 
-// Propose completes a command with SetDefaults and Prepare, and proposes it.
+// Propose completes a command with its defaults and Prepare, and proposes it.
 func (n *Resource[ID, H, R, V, P]) Propose(a *API, c *Request, command P) (Applied, error) {
 	if err := n.FillDefaults(a, c, &command); err != nil {
 		return Applied{}, err

@@ -52,7 +52,8 @@ type Preconditions struct {
 	Precondition         fsm.Precondition
 	ifMatch, ifNoneMatch []uint64       // revisions from If-Match and If-None-Match; see resolvePreconditions
 	Amendment            *fsm.Amendment // set for a PATCH
-	patch                []byte         // the body as it was sent, if Body is replaced with the merged resource
+	patch                []byte         // the body of a PATCH, once Body is the merged resource
+	sentPut              *sentPut       // set for the PUT of a resource
 	Sandbox              sandbox        // set within a change set
 	Sequencer            sequencer      // set within a batch
 	BatchLine            int            // the line number within a batch
@@ -62,8 +63,8 @@ type Preconditions struct {
 	// looksUpKey is set after a PUT was rejected for its idempotency key, to find the form in which that key was stored.
 	// Invariant: the command then never reaches the log, where it would reset fields if the key had expired meanwhile.
 	looksUpKey bool
-	// These give the command that is looked up the forms that it had before and during the upgrade.
-	keepsNothing, skipsDefaults bool
+	// actsAsPreviousRelease leaves the newer defaults out of the command that is looked up.
+	actsAsPreviousRelease bool
 }
 
 func (c Preconditions) isConditional() bool {

@@ -51,6 +51,7 @@ func (a *API) Propose(c *Request, command fsm.Command) (Applied, error) {
 	if err != nil {
 		return Applied{}, err
 	}
+	item.ClientHash = c.hashOfSentPut(a)
 	preconditions, err := a.resolvePreconditions(c, command)
 	if err != nil {
 		return Applied{}, err

@@ -25,7 +25,6 @@ var ruleResource = rest.Resource[store.RuleID, store.RuleHandle, store.Rule, rul
 	Key:          func(row store.Rule) (store.RuleID, store.RuleHandle) { return row.ID, row.Handle },
 	View:         viewRule,
 	CommandInput: rest.NewCommandInput(rejectReservedRuleID),
-	SetDefaults:  setRuleDefaults,
 	Computed:     []string{"edition", "changed"},
 	SetWarnings:  func(view *ruleView, warnings []render.WarningView) { view.Warnings = warnings },
 	WarnOfPut:    warnOfDroppedReadings,

@@ -7,6 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
+	"github.com/rondohq/rondo/httpapi/omitted"
 )
 
 // These routes lint and test a rule before it is saved. They take the body of PUT /v1/rules/{id}
@@ -62,6 +63,7 @@ func decodeUnsavedRule(a *rest.API, c *rest.Request) (written fsm.PutRule, v *st
 	if err != nil {
 		return written, nil, err
 	}
-	setRuleDefaults(v, &written)
+	_, exists := v.Rules.ByID(written.ID)
+	omitted.SetDefaults(v, &written, !exists)
 	return written, v, c.RejectHiddenIDs(v, written)
 }

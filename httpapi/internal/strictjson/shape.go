@@ -7,7 +7,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -49,10 +48,6 @@ var shapeDescriptions = map[shapeKind]string{
 type shapeField struct {
 	Number int // position in the struct
 	Shape  *Shape
-
-	Since     int  // the feature level that added the field; 0: the first
-	IsPointer bool // omitting the field differs from sending an empty value
-	IsKept    bool // the field has the tag put:"keep"
 }
 
 // ShapeOf returns the shape of C. It panics on an unsupported type, which can happen only during
@@ -110,11 +105,7 @@ func (known shapeCache) ofStruct(t reflect.Type) *Shape {
 			continue
 		}
 		if f.IsExported() && name != "" && name != "-" {
-			since, _ := strconv.Atoi(f.Tag.Get("since"))
-			if f.Tag.Get("put") == "once" { // an option of one request has no value to keep
-				since = 0
-			}
-			s.Fields[name] = shapeField{len(s.Fields), known.of(f.Type), since, f.Type.Kind() == reflect.Pointer, f.Tag.Get("put") == "keep"}
+			s.Fields[name] = shapeField{len(s.Fields), known.of(f.Type)}
 		}
 	}
 	return s

@@ -29,9 +29,6 @@ var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox,
 
 	WarnOfRequest: warnOfFormOwners,
 	Prepare:       prepareInbox,
-	SetDefaults:   setInboxDefaults,
-	ListAlsoKept:  listModeTarget,
-	KeptByApply:   "access",
 }
 
 // prepareInbox completes a command. It lets a client send back the defaults for forms that it has read while the
@@ -46,23 +43,11 @@ func prepareInbox(a *rest.API, put *fsm.PutInbox) error {
 	if v := a.Cluster.View(0); !v.Has(feature.WaitAlerts) {
 		omitDefaultWaitPolicies(v, put)
 	}
-	if v := a.Cluster.View(0); put.KeepsAccess && !v.Has(feature.OmissionsKeep) {
-		copyStoredAccess(v, put)
-	}
 	return rest.ValidatePhoneRegion(put.PhoneRegion)
 }
 
 func noteOmittedAccess(c *rest.Request, put *fsm.PutInbox) {
-	put.KeepsAccess = len(put.Access) == 0 && c.KeepsField("access")
-}
-
-// copyStoredAccess keeps the list while the cluster is still being upgraded, and Apply cannot.
-func copyStoredAccess(v *store.State, put *fsm.PutInbox) {
-	put.KeepsAccess = false
-	inbox, _ := v.Inboxes.ByID(put.ID)
-	for _, entry := range inbox.People.Access {
-		put.Access = append(put.Access, fsm.RosterEntry{Agent: v.Agents.IDOf(entry.Agent), Group: v.Groups.IDOf(entry.Group)})
-	}
+	put.KeepsAccess = c.LeavesToCommand("access")
 }
 
 func omitDefaultWaitPolicies(v *store.State, put *fsm.PutInbox) {

@@ -24,7 +24,6 @@ var TeamResource = rest.Resource[store.TeamID, store.TeamHandle, store.Team, ren
 	WarnOfRow:    warnOfChangedTeam,
 	WarnOnRead:   warnOfTeamSettings,
 	Prepare:      prepareTeam,
-	SetDefaults:  setTeamDefaults,
 	ViewPast: func(v *store.State, row store.Team, r store.Revision) render.TeamView {
 		return render.ViewTeamWithMembers(v, row, r.Seats)
 	},

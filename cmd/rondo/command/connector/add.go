@@ -179,9 +179,6 @@ func (a *addConnectorOperation) run() error {
 	if err := a.fillMissingValues(); err != nil {
 		return err
 	}
-	if a.sendsNotifications() && a.Settings[store.NotifySetting] == "" {
-		a.Settings[store.NotifySetting] = store.NotifyOfWork
-	}
 	if err := a.askAboutDetails(); err != nil {
 		return err
 	}

@@ -73,7 +73,7 @@ func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer, response cli.
 		fmt.Fprintf(&b, "\nNext: add %s to webhook_hosts on every node, unless it is there, then run:\n", host)
 	}
 	fmt.Fprintf(&b, "  rondo connector test %s --agent AGENT\n", a.id)
-	if a.Settings[store.NotifySetting] == store.NotifyOfWork {
+	if notify, _ := cli.Get(response, "/settings/"+store.NotifySetting); notify == store.NotifyOfWork {
 		b.WriteString("\nEveryone is notified of the work that needs them, and supervisors of alerts. Each person can turn that off.\n")
 	} else {
 		fmt.Fprintf(&b, "  rondo notification preferences AGENT --on offered:%[1]s --on assigned:%[1]s\n", channel)

@@ -49,10 +49,8 @@ same rejection, with the same exit code.
 
 With --exact, the listed resources become equal to the files, and --dry-run shows
 their drift. An omitted setting returns to its default, except for name, email, role,
-suspended, blocked, a raised limit, a rule's state and office_hours, an inbox's access,
-mode (with the team or agent that it needs), forms, allow_unassigned_forms,
-outside_hours and reply_goes_to, a webhook's content_type, and what no export
-contains. An earlier export therefore undoes a commit.
+a raised limit, a rule's state, what no export contains, and the fields that
+/manual/api#kept-fields lists as always kept. An earlier export therefore undoes a commit.
 An omitted section is left unchanged, and exports from 0.20.0 or earlier omit unused
 ones. The listed rules take the files' order among the positions that they hold:
 first by place, then as written. A rule without a place follows the rule above it.

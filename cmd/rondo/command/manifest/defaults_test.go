@@ -40,3 +40,27 @@ rules:
 	n.wantValues("inboxes/claims /assignment/mode rotation", "inboxes/claims /assignment/forms assign")
 	n.wantSettled(reset)
 }
+
+func TestNotifierKeepsItsDefault(t *testing.T) {
+	const bare, german = "connectors: {chat: {kind: slack}}", "connectors: {chat: {kind: slack, settings: {language: de}}}"
+	n := startNode(t)
+	for _, file := range []string{bare, german, bare} {
+		n.apply(file, "--exact")
+		n.wantValues("connectors/chat /settings/notify work")
+		n.wantSettled(file)
+		n.wantSettled(file, "--exact")
+	}
+
+	n.apply(`connectors: {chat: {kind: slack, settings: {notify: null}}}`) // as an earlier release has stored it
+	export := n.exportAll()
+	n.wantSettled(export, "--exact")
+	rebuilt := startNode(t)
+	rebuilt.apply(export)
+	rebuilt.wantValues("connectors/chat /settings/notify chosen")
+}
+
+func TestEmptySectionResetsNoKeptField(t *testing.T) {
+	n := startNode(t)
+	n.apply("teams: {sales: {}}\ninboxes: {web: {assignment: {team: sales, forms: rules}}}")
+	n.wantSettled("inboxes: {web: {assignment: null}}", "--exact")
+}

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -9,36 +10,53 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// isNeverReset reports whether --exact keeps a field that the files omit. Other systems often manage who an agent is, and no
-// export has a view's owner.
-func isNeverReset(n *catalog.Resource, pointer string) bool {
-	kept := []string{"/name", "/email", "/role", "/suspended", "/blocked", inboxAccess, "/state", "/assignment/allow_unassigned_forms"}
-	return slices.Contains(kept, pointer) || n == catalog.View && pointer == "/owner"
+// isManagedElsewhere reports whether --exact keeps an omitted field although a PUT would not. Other systems often manage who an
+// agent is, and no export has a view's owner.
+func isManagedElsewhere(n *catalog.Resource, pointer string) bool {
+	return slices.Contains([]string{"/name", "/email", "/role", "/state"}, pointer) || n == catalog.View && pointer == "/owner"
 }
 
-// isNeededByKeptMode reports whether a field is the team or agent to which an inbox assigns, and the files omit the mode.
-func isNeededByKeptMode(resource Resource, view cli.Doc, pointer string) bool {
-	_, statesMode := cli.Get(resource.Doc, "/assignment/mode")
-	mode, _ := cli.Get(view, "/assignment/mode")
-	isTeamOfRotation := mode == "rotation" && pointer == "/assignment/team"
-	isDefaultAssignee := mode == "default_assignee" && pointer == "/assignment/agent"
-	return !statesMode && (isTeamOfRotation || isDefaultAssignee)
+// listAlwaysKept returns the pointers of the fields that the files omit, and that not even --exact resets.
+func listAlwaysKept(resource Resource, view cli.Doc) (pointers []string) {
+	stated := maps.Clone(resource.Doc)
+	maps.DeleteFunc(stated, func(_ string, value any) bool { return value == nil }) // an empty section of YAML states nothing
+	for _, field := range resource.Kind.Kept.KeptBy(stated, view) {
+		if field.IsAlways {
+			pointers = append(pointers, field.Pointer())
+		}
+	}
+	return pointers
+}
+
+// keptEntriesOf returns those stored entries of a map that are kept.
+func keptEntriesOf(f catalog.Field, have any, kept []string) cli.Doc {
+	stored, _ := have.(cli.Doc)
+	entries := maps.Clone(stored)
+	maps.DeleteFunc(entries, func(name string, _ any) bool { return !slices.Contains(kept, f.Pointer+"/"+name) })
+	return entries
 }
 
 // handleOmitted resets the settings that a resource omits if the plan is exact, and otherwise records them as drift.
 func (p *Plan) handleOmitted(resource Resource, view cli.Doc) {
+	kept := listAlwaysKept(resource, view)
 	for _, f := range resource.Kind.Fields {
 		want, isStated := cli.Get(resource.Doc, f.Pointer)
 		have, _ := cli.Get(view, f.Pointer)
 		staysPublished := f.Pointer == "/state" && f.Equal(want, nil) // draft withdraws no published version
 		initial := defaultFor(f, resource, have)
+		if entries := keptEntriesOf(f, have, kept); len(entries) > 0 {
+			initial = entries
+			if stated, _ := want.(cli.Doc); isStated {
+				cli.Set(resource.Doc, f.Pointer, catalog.Merge(entries, stated))
+			}
+		}
 		if isStated && want == nil && f.DefaultFor != nil {
 			cli.Set(resource.Doc, f.Pointer, initial)
 		}
 		if isStated && !staysPublished || f.Pointer == "/place" || f.Equal(have, initial) {
 			continue
 		}
-		isKept := isNeverReset(resource.Kind, f.Pointer) || f.DefaultFor != nil || isNeededByKeptMode(resource, view, f.Pointer)
+		isKept := slices.Contains(kept, f.Pointer) || isManagedElsewhere(resource.Kind, f.Pointer)
 		switch {
 		case p.mode.isExact && isKept:
 			p.remarks.addForResource(resource.label(), "", "kept "+cli.DottedPath(f.Pointer)+", which --exact never resets")

@@ -4,24 +4,11 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/fsm/input/filter"
 )
 
 // jsonNumber returns a numeric default in its decoded JSON form.
 func jsonNumber(n string) json.Number { return json.Number(n) }
-
-// constantDefault returns a Field.DefaultFor that depends on no other field.
-func constantDefault(value string) func(cli.Doc) any {
-	return func(cli.Doc) any { return value }
-}
-
-func defaultMode(inbox cli.Doc) any {
-	if team, _ := cli.Get(inbox, "/assignment/team"); team != nil {
-		return "rotation"
-	}
-	return "manual"
-}
 
 // InitialPresence is the field of a manifest that sets the presence of a new agent.
 const InitialPresence = "/initial_presence"
@@ -39,7 +26,7 @@ var (
 			{Pointer: "/email", Kind: Text, Flag: "email", Help: "email address"},
 			{Pointer: "/role", Kind: Choice, Flag: "role", Choices: []string{"agent", "supervisor", "admin"}, Default: "agent", Help: "role"},
 			{Pointer: "/onboarded", Kind: Bool, Flag: "onboarded", Default: true, Help: "if false, the agent is not eligible for assignment"},
-			{Pointer: "/suspended", Kind: Bool, Flag: "suspended", Default: false, KeptIfOmitted: true, Help: "block the agent's sign-in, tokens and assignments, and requeue their conversations"},
+			{Pointer: "/suspended", Kind: Bool, Flag: "suspended", Default: false, Help: "block the agent's sign-in, tokens and assignments, and requeue their conversations"},
 			{Pointer: "/standing_deputy", Kind: Text, Flag: "standing-deputy", CompletesFrom: "agents",
 				Help: "deputy during time off that has an end and names no deputy"},
 			{Pointer: "/limits/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum number of open conversations"},
@@ -192,10 +179,10 @@ var (
 var Access = &Resource{
 	Name: "access", Plural: "access", SubPath: "access/settings", ReadSubPath: "access", SingletonField: "isolate_inboxes",
 	Fields: []Field{
-		{Pointer: "/restrict_supervisors", Kind: Bool, Default: true, KeptIfOmitted: true, Help: "apply access lists to supervisors"},
-		{Pointer: "/restrict_agents", Kind: Bool, Default: false, KeptIfOmitted: true, Help: "limit agents to their own conversations"},
-		{Pointer: "/isolate_inboxes", Kind: Bool, Default: false, KeptIfOmitted: true, Help: "hide other inboxes' contacts and settings"},
-		{Pointer: "/password_reset", Kind: Bool, Default: false, KeptIfOmitted: true, Help: "let people reset their password by email"},
+		{Pointer: "/restrict_supervisors", Kind: Bool, Default: true, Help: "apply access lists to supervisors"},
+		{Pointer: "/restrict_agents", Kind: Bool, Default: false, Help: "limit agents to their own conversations"},
+		{Pointer: "/isolate_inboxes", Kind: Bool, Default: false, Help: "hide other inboxes' contacts and settings"},
+		{Pointer: "/password_reset", Kind: Bool, Default: false, Help: "let people reset their password by email"},
 	},
 }
 
@@ -215,7 +202,7 @@ var teamFields = []Field{
 	{Pointer: "/members", Kind: Members, Flag: "members", Help: "comma-separated agents and groups with optional weights, such as a,b=3,group:g", CompletesFrom: "agents"},
 	{Pointer: "/supervisors", Kind: Agents, Flag: "supervisors", Help: "comma-separated ids of the team's supervisors", CompletesFrom: "agents"},
 	{Pointer: "/self_join", Kind: Bool, Flag: "self-join", Default: false, Help: "allow agents to join and leave the team themselves"},
-	{Pointer: "/show_turns", Kind: Bool, Flag: "show-turns", Default: true, KeptIfOmitted: true, Help: "let members see their own turns, with rondo report my-turns"},
+	{Pointer: "/show_turns", Kind: Bool, Flag: "show-turns", Default: true, Help: "let members see their own turns, with rondo report my-turns"},
 	{Pointer: "/when_away", Kind: Choice, Flag: "when-away", Choices: []string{"keep", "next_message", "at_once"}, Default: "keep", Help: "when to reassign the open conversations of an agent who goes away"},
 	{Pointer: "/dwell_seconds", Kind: Number, Flag: "dwell", Default: jsonNumber("0"),
 		Help: "time an agent must be available before becoming eligible"},
@@ -292,10 +279,10 @@ var inboxFields = []Field{
 	{Pointer: "/previews", Kind: Bool, Flag: "previews", Default: false, Help: "keep the subject and the beginning of customers' messages"},
 	{Pointer: "/reply_url", Kind: Text, Flag: "reply-url", Help: "where agents reply, such as https://crm.example.com/chat?to={phone}"},
 	{Pointer: "/assignment/mode", Kind: Choice, Flag: "mode", Choices: []string{"manual", "default_assignee", "rotation"},
-		DefaultFor: defaultMode, Help: "how new conversations are assigned (default: rotation if there is a team)"},
+		Help: "how new conversations are assigned (default: rotation if there is a team)"},
 	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team that gets the conversations", CompletesFrom: "teams"},
 	{Pointer: "/assignment/agent", Kind: Text, Flag: "agent", Help: "agent for --mode default_assignee", CompletesFrom: "agents"},
-	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"assign", "rules"}, DefaultFor: constantDefault("assign"),
+	{Pointer: "/assignment/forms", Kind: Choice, Flag: "forms", Choices: []string{"assign", "rules"},
 		Help: "whether form submissions are assigned like messages (the default), or left to rules"},
 	{Pointer: "/assignment/allow_unassigned_forms", Kind: Bool, Flag: "allow-unassigned-forms", Default: false,
 		Help: "with --forms rules, list no problem if a lead closes because no rule assigns it"},
@@ -319,10 +306,10 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/reassign", Kind: Choice, Flag: "reassign", Choices: []string{"anyone", "supervisors"}, Default: "anyone", Help: "who can reassign an assigned conversation"},
 	{Pointer: "/assignment/hours", Kind: Text, Flag: "hours", Help: "schedule with the inbox's office hours (default: always open)", CompletesFrom: "schedules"},
 	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"},
-		DefaultFor: constantDefault("assign"), Help: "how to handle conversations outside office hours"},
+		Help: "how to handle conversations outside office hours"},
 	{Pointer: "/assignment/answering_takes", Kind: Bool, Flag: "answering-takes", Default: true, Help: "assign an unassigned conversation to the agent who replies"},
 	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"writer", "inbox"},
-		DefaultFor: constantDefault("writer"), Help: "who gets the reply to an outbound conversation (default: writer)"},
+		Help: "who gets the reply to an outbound conversation (default: writer)"},
 	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: jsonNumber("604800"), AcceptsNever: true,
 		Help: "time after closing in which a message reopens a conversation; 0 means never"},
 	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},

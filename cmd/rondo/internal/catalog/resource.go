@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/omitted"
 )
 
 // A Kind is the type of a field.
@@ -58,11 +59,11 @@ type Field struct {
 	Default any // the API's default, as decoded from JSON; nil means null or []
 
 	// DefaultFor is set instead of Default if the default applies only when the resource is created. A file that omits the
-	// field then keeps its value, also under --exact. It returns the default for the resource that doc describes.
+	// field then keeps its value, also under --exact. It returns the default for the resource that doc describes. See omitted.go.
 	DefaultFor func(doc cli.Doc) any
 
 	Essential       bool // clearing the field removes its parent object
-	KeptIfOmitted   bool // a PUT that omits the field keeps its value, so clearing it sends Default
+	clearsToDefault bool // null would keep the value, so clearing the field sends Default
 	AcceptsNever    bool // the flag also accepts the word never, for 0
 	Help            string
 	SeparateRequest bool   // appears in manifests but not in the PUT body; applied by a separate request
@@ -85,6 +86,8 @@ type Resource struct {
 	Sorts   []string
 
 	WriteOnly []Field // write-only PUT fields, absent from responses and manifests
+
+	Kept omitted.KeptFields // see omitted.go
 
 	SubPath        string // path below /v1/; defaults to Plural
 	ReadSubPath    string // path of GET below /v1/; defaults to SubPath
@@ -137,7 +140,7 @@ func (n *Resource) RemoveNulls(doc cli.Doc) {
 			at, _ = holder[parent].(cli.Doc)
 		}
 		value, output := at[name]
-		if output && value == nil && f.KeptIfOmitted {
+		if output && value == nil && f.clearsToDefault {
 			at[name] = f.Default
 			continue
 		}

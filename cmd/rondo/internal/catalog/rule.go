@@ -15,7 +15,7 @@ var Rule = &Resource{
 		{Pointer: "/on", Kind: Tree, Help: "trigger"},
 		{Pointer: "/even_if_owned", Kind: Bool, Flag: "even-if-owned", Default: false, Help: "apply the rule even if the contact has an owner"},
 		{Pointer: "/office_hours", Kind: Text, Flag: "office-hours", Choices: []string{"respect", "ignore"},
-			DefaultFor: constantDefault("respect"), Help: "whether the inbox's office hours hold what the rule assigns (default: respect)"},
+			Help: "whether the inbox's office hours hold what the rule assigns (default: respect)"},
 		{Pointer: "/when", Kind: Tree, Help: "conditions"},
 		{Pointer: "/steps", Kind: Tree, Help: "steps, in order"},
 		{Pointer: ForcePublish, Kind: Bool, Default: false, SeparateRequest: true, Help: "publish the rule despite lint errors"},

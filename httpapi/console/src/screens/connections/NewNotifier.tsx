@@ -15,7 +15,6 @@ export function NewNotifier() {
     const publicUrl = (await api.call("GET /v1/cluster/url", {})).data.url;
     const settings = {
       ...(publicUrl ? {} : { console: liveNode.value }),
-      notify: "work",
       ...(details === "on" && { include_details: details }),
     };
     const body = { name, kind, settings };

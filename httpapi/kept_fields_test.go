@@ -2,16 +2,20 @@ package httpapi
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net/http"
+	"os"
 	"reflect"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
+	"github.com/rondohq/rondo/httpapi/omitted"
 )
 
 // newerFieldSamples has, by route and field, a PUT body in which that field does not have its default. It can refer to
@@ -40,6 +44,7 @@ var newerFieldSamples = map[string]string{
 	"/v1/tokens/{id} permissions":         "", // clients use PATCH, and a PUT without it must name a role instead
 
 	"/v1/agents/{id} standing_deputy": `{"name":"X","standing_deputy":"shared"}`,
+	"/v1/agents/{id} restore":         "", // an option of one request
 
 	"/v1/agents/{id}/calendar keep_url":    "", // an option of one request
 	"/v1/agents/{id}/calendar corrections": "", // the state machine keeps it
@@ -54,13 +59,28 @@ var newerFieldSamples = map[string]string{
 	"/v1/contacts/{id}/owner crm_id":      "", // the state machine keeps it
 }
 
-// listNewerFields returns the paths of the fields that a PUT must keep. A list or a tree is always written back whole.
-func listNewerFields(shape *strictjson.Shape, parents ...*strictjson.Shape) (paths []string) {
-	for name, field := range shape.Fields {
-		if field.IsKept || field.Since >= rest.FirstKeptLevel {
+// firstKeptLevel is the feature level from which every field is kept. Released programs omit earlier fields to reset them.
+const firstKeptLevel = 13
+
+// listNewerFields returns the paths of the fields that a PUT must keep, or that the node keeps by itself. A list or a tree is always
+// written back whole.
+func listNewerFields(object reflect.Type, parents ...reflect.Type) (paths []string) {
+	if object.Kind() == reflect.Pointer {
+		object = object.Elem()
+	}
+	isTree := slices.Contains(parents, object) || object == reflect.TypeFor[store.Condition]()
+	if object.Kind() != reflect.Struct || isTree {
+		return nil
+	}
+	for _, field := range reflect.VisibleFields(object) {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		since, _ := strconv.Atoi(field.Tag.Get("since"))
+		switch {
+		case name == "", name == "-":
+		case since >= firstKeptLevel, field.Tag.Get("keep") == "always":
 			paths = append(paths, name)
-		} else if !slices.Contains(parents, field.Shape) && !field.Shape.IsTree() {
-			for _, inner := range listNewerFields(field.Shape, append(parents, shape)...) {
+		default:
+			for _, inner := range listNewerFields(field.Type, append(parents, object)...) {
 				paths = append(paths, name+"."+inner)
 			}
 		}
@@ -87,7 +107,7 @@ func TestPutKeepsEveryNewerField(t *testing.T) {
 		if rt.Method != http.MethodPut || rt.BodyType == nil {
 			continue
 		}
-		for _, field := range listNewerFields(strictjson.ShapeOfType(rt.BodyType)) {
+		for _, field := range listNewerFields(rt.BodyType) {
 			sample, hasSample := newerFieldSamples[rt.Path+" "+field]
 			delete(unused, rt.Path+" "+field)
 			if !hasSample {
@@ -167,4 +187,36 @@ func TestInboxWithADeletedLastEntryCanBeChanged(t *testing.T) {
 	c.mustSend("admin", `PUT /v1/inboxes/new/access/shared`)
 	c.expect("admin", `PATCH /v1/inboxes/new {"name":"Z"}`, http.StatusOK, `"access":[{"agent":"shared"`, "!gone")
 	c.expect("admin", `PATCH /v1/inboxes/new {"access":[{"agent":"gone"}]}`, http.StatusUnprocessableEntity, "unknown_agent")
+}
+
+// TestKeptFieldsTable checks the table in api.md.
+func TestKeptFieldsTable(t *testing.T) {
+	const path, header = "manual/api.md", "`rondo apply --exact` |\n|---|---|---|\n"
+	var rows []string
+	for _, rt := range routes {
+		if rt.Method != http.MethodPut || rt.BodyType == nil {
+			continue
+		}
+		cells := map[bool][]string{}
+		for _, field := range omitted.KeptFieldsOf(rt.BodyType) {
+			cells[field.IsAlways] = append(cells[field.IsAlways], "`"+strings.Join(field.Path, ".")+"`")
+		}
+		if len(cells) > 0 {
+			rows = append(rows, fmt.Sprintf("| `%s` | %s | %s |\n", rt.Path, strings.Join(cells[true], ", "), strings.Join(cells[false], ", ")))
+		}
+	}
+	slices.Sort(rows)
+	page := string(store.Must(os.ReadFile(path)))
+	table := regexp.MustCompile(regexp.QuoteMeta(header) + `(\|.*\n)*`)
+	want := table.ReplaceAllLiteralString(page, header+strings.Join(rows, ""))
+	switch {
+	case !table.MatchString(page):
+		t.Errorf("%s has no table of kept fields", path)
+	case *update:
+		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	case page != want:
+		t.Errorf("%s is stale; run scripts/generate", path)
+	}
 }
