@@ -19,7 +19,7 @@ const (
 	unprotectedGatesPath = "testdata/released/unprotected-gates.txt"
 
 	// unprotectedGateCount is the length of that list. Invariant: it never rises.
-	unprotectedGateCount = 105
+	unprotectedGateCount = 104
 )
 
 // A featureGate is one use of a feature, as scripts/gates reports it.
