@@ -64,7 +64,7 @@ func TestSharedOrBriefFaultsMoveNothing(t *testing.T) {
 			withCluster(t, tier.Seed(), func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 				inject(ctx, w, leader)
 				term := leader.group().replica.raft.CurrentTerm()
-				for _, round := range w.sampleWrites(ctx, tier.Pick(15*time.Second, time.Minute, 10*time.Minute), 500*time.Millisecond) {
+				for _, round := range w.sampleWrites(ctx, 10*time.Minute, 500*time.Millisecond) {
 					if !slices.ContainsFunc(round, func(write sampledWrite) bool { return write.wasReady }) {
 						t.Errorf("no node is ready after %s", round[0].at)
 						break

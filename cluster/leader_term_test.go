@@ -139,7 +139,7 @@ func TestIdleClusterProposesNothing(t *testing.T) {
 			t.Errorf("%d entries while keys expired", quiet-start)
 		}
 		night := 3 * time.Hour
-		if raceEnabled || tier.Current() < tier.All {
+		if raceEnabled {
 			night = 30 * time.Minute
 		}
 		sleep(ctx, night)

@@ -210,11 +210,7 @@ func (w *testCluster) voterSet(ctx context.Context) (voters nodeSet) {
 // kills as many more as the leader says that it can lose.
 func TestPlacementOnRealRaft(t *testing.T) {
 	tier.Require(t, tier.All)
-	worlds := uint64(6)
-	if tier.Current() == tier.All {
-		worlds = 60
-	}
-	for world := range worlds {
+	for world := range uint64(60) {
 		rng := rand.New(rand.NewPCG(tier.Seed(), world))
 		regions := []string{"eu", "us", "asia"}
 		for range 1 + rng.IntN(4) {

@@ -147,7 +147,7 @@ func TestExactlyOneClusterContinuesInEveryInterleaving(t *testing.T) {
 	tier.Require(t, tier.All)
 	counts := [][3]uint64{{50, 10, 30}, {0, 0, 0}, {11, 1, 1}, {10, 1, 0}, {1, 1, 1}, {0, 1, 50}, {200, 30, 10}, {30, 50, 10}}
 	for _, parents := range [][]int{{-1, 0}, {-1, -1}, {-1, 0, 0}, {-1, 0, 1}, {-1, 0, -1}, {-1, -1, -1}} {
-		for _, work := range counts[:tier.Pick(2, len(counts), len(counts))] {
+		for _, work := range counts {
 			for _, second := range []modelOrigin{{}, {skewMs: 3_600_000}, {skewMs: -3_600_000}, {isChosen: true}} {
 				origins := make([]modelOrigin, len(parents))
 				origins[1] = second

@@ -120,8 +120,7 @@ func (f *trackerFixture) expireToken(meanwhile func()) {
 func TestWeekInATracker(t *testing.T) {
 	tier.Require(t, tier.All)
 	for _, kind := range trackerKinds {
-		for i := range uint64(tier.Pick(1, 1, 20)) {
-			seed := tier.Seed() + i
+		for _, seed := range tier.Seeds(20) {
 			t.Run(fmt.Sprint(kind, "/", seed), func(t *testing.T) {
 				runTracker(t, kind, func(f *trackerFixture) {
 					if f.showsReplies {

@@ -14,8 +14,7 @@ import (
 )
 
 func TestWeekInATicketSystem(t *testing.T) {
-	for i := range uint64(tier.Pick(1, 1, 40)) {
-		seed := tier.Seed() + i
+	for _, seed := range tier.Seeds(40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			runRedmine(t, func(f *redmineFixture) {
 				cluster := &weekCluster{redmineFixture: f, showsReplies: seed%2 == 1}
@@ -38,8 +37,7 @@ func TestWeekInATicketSystem(t *testing.T) {
 func TestWeekInAHelpDesk(t *testing.T) {
 	tier.Require(t, tier.All)
 	for _, kind := range hostedKinds {
-		for i := range uint64(tier.Pick(1, 1, 40)) {
-			seed := tier.Seed() + i
+		for _, seed := range tier.Seeds(40) {
 			t.Run(fmt.Sprint(kind, seed), func(t *testing.T) {
 				runHosted(t, kind, func(f *hostedFixture) {
 					f.addEvaWithoutAccess(deskmock.WeekCapacity)

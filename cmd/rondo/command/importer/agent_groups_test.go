@@ -82,7 +82,7 @@ func TestGroupsOfAgentsGiveTheResultOfSingleRows(t *testing.T) {
 agents: {ann: {name: Ann Berg, email: ann@example.com}, gone: {name: Gus Gone, email: gone@example.com}}
 teams: {sales: {name: Sales, members: [{agent: ann}]}, empty: {name: Empty}}`
 	savedWrites := false // a file can have a repeated id in each group, whose rows are then sent alone
-	for _, seed := range tier.CoveringSeeds(tier.Pick(1, 4, 30)) {
+	for _, seed := range tier.CoveringSeeds(30) {
 		file := drawAgentFile(rand.New(rand.NewPCG(seed, 0)))
 		args := []string{"import", "agents", "-", "--create-teams", fmt.Sprint("--available=", seed%2 == 0)}
 		play := func(inGroups bool) (results []string, writes uint64) {

@@ -139,7 +139,7 @@ func TestEarlierExportUndoesRandomEdits(t *testing.T) {
 	}
 	maps.DeleteFunc(missing, func(field string, _ bool) bool { return slices.Contains(exempt, field) })
 	const maxRounds = 100
-	for round := uint64(0); round < maxRounds && (len(missing) > 0 || round < uint64(tier.Pick(0, 4, maxRounds))); round++ {
+	for round := range uint64(maxRounds) {
 		seed := tier.Seed() + round
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			for _, at := range undoRandomEdits(t, seed) {
