@@ -10,6 +10,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
 )
 
 // Limits on workbooks and other ZIP files. They bound the memory and time that a small, highly
@@ -151,6 +153,8 @@ func (o Options) chooseTable(tables []table) (*Reader, error) {
 		}
 		s, err := t.openAmong(tables)
 		switch {
+		case errors.Is(err, textfile.ErrNUL): // it may be the table that is meant
+			return nil, fmt.Errorf("%s: %w. To read another file, name it with --sheet", t.name, err)
 		case err != nil && failed == nil:
 			failed = err
 		case err != nil:

@@ -76,6 +76,10 @@ func TestWorkbooksOfOtherPrograms(t *testing.T) {
 			t.Errorf("%s %+v:\n%s\nwant:\n%s", c.file, c.options, got, c.want)
 		}
 	}
+	withNUL := buildZip(t, "a.csv", "id,name\n1,Ann\x00\n", "b.csv", "id,name\n2,Acme\n")
+	if got := dumpRows(Options{}, withNUL); !strings.Contains(got, "a.csv: line 2: the text contains a NUL") {
+		t.Errorf("a ZIP file with an unreadable table: %s", got)
+	}
 	if got := dumpRows(Options{}, buildZip(t, "export.xlsx", string(readFixture(t, "openpyxl")))); got != want {
 		t.Errorf("a zipped workbook: %s", got)
 	}

@@ -26,18 +26,24 @@ const (
 type Reader struct {
 	Encoding string // according to what has been read so far
 	decoded  io.Reader
-	hasNUL   bool // every later read fails too, or a caller could skip the rejected text
+	lines    int   // that have been read completely
+	failure  error // every later read fails too, or a caller could skip the rejected text
 }
 
-var errNUL = errors.New("the text contains a NUL character, so the file is probably in another encoding: " +
-	"save it as UTF-8, or for a table name its encoding, as in --encoding utf-16le")
+// ErrNUL is the error for text that has a NUL character.
+var ErrNUL = errors.New("the text contains a NUL character, which usually shows another encoding: " +
+	"save the file as UTF-8, or remove the character. For an import, you can also name the encoding, as in --encoding utf-16le")
 
 // Read implements io.Reader.
 func (r *Reader) Read(p []byte) (int, error) {
 	n, err := r.decoded.Read(p)
-	r.hasNUL = r.hasNUL || bytes.IndexByte(p[:n], 0) >= 0
-	if r.hasNUL {
-		return 0, errNUL
+	text, _, hasNUL := bytes.Cut(p[:n], []byte{0})
+	r.lines += bytes.Count(text, []byte{'\n'})
+	if hasNUL && r.failure == nil {
+		r.failure = fmt.Errorf("line %d: %w", r.lines+1, ErrNUL)
+	}
+	if r.failure != nil {
+		return 0, r.failure
 	}
 	return n, err
 }

@@ -94,7 +94,7 @@ func TestUnreadableFilesAreRejected(t *testing.T) {
 		{"a\nM\x81ller\n", "", "line 2: the byte 0x81 is neither"},
 		{"\uFEFFa\nJos\xe9\n", "", "line 2: the byte 0xe9 is not UTF-8 (in Windows-1252 it is é)"},
 		{"\x18\x042\x040\x04=\x04 \x00\x1e\x04\n\x00", "", "--encoding utf-16le"}, // Cyrillic UTF-16 without a byte order mark
-		{"a\x00b\x00", "utf-8", "NUL"},
+		{strings.Repeat("ana\n", 6000) + "b\x00", "utf-8", "line 6001: the text contains a NUL"},
 		{"PK\x03\x04...", "", "Excel workbook"},
 		{"\x1f\x8b\x08", "", "gunzip"},
 		{"a", "klingon", `unknown encoding "klingon"`},
