@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -99,11 +100,26 @@ func (in *scanner) isReadable(err error) bool {
 	if err == nil {
 		return true
 	}
-	if invalid, isLocated := errors.AsType[*jsontext.SyntacticError](err); isLocated && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return in.syntaxError(int(invalid.ByteOffset), "syntax", invalid.Err.Error())
+	invalid, isLocated := errors.AsType[*jsontext.SyntacticError](err)
+	if !isLocated || errors.Is(err, io.ErrUnexpectedEOF) {
+		return in.syntaxError(len(in.data), "syntax", "the body ends before the JSON is complete")
 	}
-	return in.syntaxError(len(in.data), "syntax", "the body ends before the JSON is complete")
+	at, detail := int(invalid.ByteOffset), invalid.Err.Error()
+	switch token := in.data[in.nextOffset():]; {
+	case trailingComma.Match(in.data[at:]):
+		detail = "a comma must not follow the last item; remove it"
+	case unquotedText.Match(token) && !literal.Match(token):
+		at, detail = in.nextOffset(), `a text or a field name needs straight double quotes, as in {"name":"Ann"}`
+	}
+	return in.syntaxError(at, "syntax", detail)
 }
+
+// The decoder's messages do not say how to correct these common mistakes.
+var (
+	trailingComma = regexp.MustCompile(`^,\s*[\]}]`)
+	unquotedText  = regexp.MustCompile(`^['“„\pL]`)
+	literal       = regexp.MustCompile(`^(true|false|null)\b`)
+)
 
 func (in *scanner) skipToken() bool {
 	_, err := in.ReadToken()
@@ -223,10 +239,7 @@ func (in *scanner) validate(s *Shape, found jsontext.Kind, raw []byte) {
 func (in *scanner) scanObject(s *Shape) bool {
 	var seen seenFields
 	in.skipToken()
-	for kind := in.PeekKind(); kind != '}'; kind = in.PeekKind() {
-		if kind != '"' && kind != jsontext.KindInvalid {
-			return in.syntaxError(in.nextOffset(), "syntax", `a quoted field name, such as "name", is expected`)
-		}
+	for in.PeekKind() != '}' {
 		quoted, err := in.ReadValue()
 		if !in.isReadable(err) {
 			return false
