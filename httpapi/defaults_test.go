@@ -166,6 +166,7 @@ func TestNotifierGetsItsDefaultOnlyAtCreation(t *testing.T) {
 		{chosen + ";" + unstated, `"settings":{"notify":"chosen"}`},
 		{chosen + "; DELETE connectors/n;" + unstated, `"settings":{"notify":"work"}`},
 		{unstated + `; PATCH connectors/n {"settings":{"notify":null}};` + unstated, `"legacy_defaults":{"notify":"chosen"}`},
+		{`PUT connectors/n {"name":"N","kind":"telegram","inbox":"i"};` + unstated, `"settings":{"notify":"work"}`},
 		{unstated + `; PUT connectors/n {"name":"N","kind":"telegram","inbox":"i"}`, `"settings":{}`},
 	} {
 		wantTexts(t, startEffectRun(t).runSteps(tc.steps), tc.want)

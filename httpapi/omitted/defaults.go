@@ -25,7 +25,8 @@ func SetDefaults(v *store.State, command any, isNew bool) {
 	case *fsm.PutWebhook:
 		setWebhookDefaults(put)
 	case *fsm.PutConnector:
-		if isNew {
+		stored, exists := v.Connectors.ByID(put.ID)
+		if wasNoNotifier := exists && store.ChannelOfNotifierKind(stored.Kind) == 0; isNew || wasNoNotifier {
 			setConnectorDefaults(put)
 		}
 	}

@@ -131,18 +131,14 @@ func (h putHandler) putKeepingFields(a *API, c *Request) (Response, error) {
 // mayKeepValues reports whether the node must read the resource, for which a line of a batch waits for the earlier lines. For a
 // field that the command cannot keep until an upgrade is finished, it trusts this node's state, so that imports stay fast.
 func (h putHandler) mayKeepValues(a *API, c *Request) bool {
-	awaitsUpgrade := false
-	for _, field := range c.sentPut.kept {
-		if !c.sentPut.needsStoredValue(field) {
-			continue
-		}
-		if field.CommandKeeps == 0 {
-			return true
-		}
-		awaitsUpgrade = true
-	}
-	if !awaitsUpgrade {
+	if !slices.ContainsFunc(c.sentPut.kept, c.sentPut.needsStoredValue) {
 		return false
+	}
+	isLeftToNode := func(field omitted.KeptField) bool {
+		return field.CommandKeeps == 0 && c.sentPut.needsStoredValue(field)
+	}
+	if slices.ContainsFunc(c.sentPut.kept, isLeftToNode) {
+		return true
 	}
 	v, release := a.Cluster.Borrow(0)
 	defer release()

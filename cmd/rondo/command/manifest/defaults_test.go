@@ -51,7 +51,7 @@ func TestNotifierKeepsItsDefault(t *testing.T) {
 		n.wantSettled(file, "--exact")
 	}
 
-	n.apply(`connectors: {chat: {kind: slack, settings: {notify: null}}}`) // as an earlier release has stored it
+	n.mustSend(`PATCH /v1/connectors/chat {"settings":{"notify":null}}`) // as an earlier release has stored it
 	export := n.exportAll()
 	n.wantSettled(export, "--exact")
 	rebuilt := startNode(t)
