@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -19,10 +18,6 @@ func putPresence(a *rest.API, c *rest.Request) (rest.Response, error) {
 	command, err := presenceInput.Decode(c)
 	if err != nil {
 		return rest.Response{}, err
-	}
-	// Before feature.TimeOffStays, false is the default. Earlier releases would store the command without it, and so differ.
-	if command.KeepPlans != nil && !*command.KeepPlans && !a.Cluster.View(0).Has(feature.TimeOffStays) {
-		command.KeepPlans = nil
 	}
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (render.AgentView, error) {
 		view, err := AgentResource.RenderChanged(d)
