@@ -131,8 +131,7 @@ func (m *Members) Remove(ctx context.Context, id string) error {
 
 // Leave removes this node, which the caller must then stop. It is idempotent.
 func (m *Members) Leave(ctx context.Context) error {
-	var no *MembershipError
-	if err := m.status.finalRemovalError(); errors.As(err, &no) && no.code == CodeNotMember {
+	if no, ok := errors.AsType[*MembershipError](m.status.finalRemovalError()); ok && no.code == CodeNotMember {
 		return nil
 	}
 	return m.Remove(ctx, m.self)

@@ -268,9 +268,8 @@ func renderChangeResult(a *rest.API, c *rest.Request, all rest.Applied, i int) c
 
 // ErrorInChange rewrites a problem to point into change i of a change set.
 func ErrorInChange(i int, err error) error {
-	var p *rest.Problem
-	if !errors.As(err, &p) {
-		return err
+	if p, ok := errors.AsType[*rest.Problem](err); ok {
+		return p.InChange(i)
 	}
-	return p.InChange(i)
+	return err
 }

@@ -172,8 +172,7 @@ func acceptOrDeclineOffer(a *rest.API, c *rest.Request, command fsm.Command) (re
 			fmt.Sprintf("%q is not an offer id; ids are numbers, such as 42", strictjson.TruncateInput(c.Path["id"])))
 	}
 	d, err := a.Propose(c, command)
-	var p *rest.Problem
-	if errors.As(err, &p) && p.Body.Code == string(store.OfferEnded) {
+	if p, isProblem := errors.AsType[*rest.Problem](err); isProblem && p.Body.Code == string(store.OfferEnded) {
 		v := a.Cluster.View(p.Index)
 		if row, ok := v.Offers.Get(handle); ok && canSeeOffer(c, v, row) {
 			ended := render.ViewOffer(v, row)

@@ -123,8 +123,7 @@ func validateView(c *rest.Request, p *fsm.PutView) {
 		c.FieldErrors = append(c.FieldErrors, ReservedIDError(string(p.ID)))
 	}
 	f, err := filter.Parse(p.Filter)
-	var bad filter.FieldError
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[filter.FieldError](err); ok {
 		c.FieldErrors = append(c.FieldErrors, strictjson.BodyError("/filter", bad.Code, bad.Error()))
 	} else {
 		p.Filter = f.String()

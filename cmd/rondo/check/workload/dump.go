@@ -83,8 +83,7 @@ func (r *rejectionError) Error() string { return r.text }
 func getWithRetries(ctx context.Context, api *http.Client, address string) ([]byte, error) {
 	for {
 		data, err := getOnce(ctx, api, address)
-		var rejection *rejectionError
-		if err == nil || errors.As(err, &rejection) {
+		if _, isRejected := errors.AsType[*rejectionError](err); err == nil || isRejected {
 			return data, err
 		}
 		select {

@@ -186,8 +186,7 @@ func (c *childProcess) stop() error {
 func (c *childProcess) exitError() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var ended *exec.ExitError
-	if !errors.As(c.exitErr, &ended) || !ended.Exited() {
+	if ended, ok := errors.AsType[*exec.ExitError](c.exitErr); !ok || !ended.Exited() {
 		return nil
 	}
 	return fmt.Errorf("%s did not shut down cleanly: %w\n%s", c.name, c.exitErr, c.logTail())

@@ -46,8 +46,7 @@ type resourceWrite = func(*client.Client) (*client.Meta, error)
 func withCreateAgentsHint(write resourceWriteFunc) resourceWriteFunc {
 	return func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		meta, err := write(ctx, c, raw)
-		var problem *client.Problem
-		if errors.As(err, &problem) && slices.ContainsFunc(problem.Errors, func(e client.FieldError) bool {
+		if problem, ok := errors.AsType[*client.Problem](err); ok && slices.ContainsFunc(problem.Errors, func(e client.FieldError) bool {
 			return e.Code == "unknown_agent" && strings.HasPrefix(e.Pointer, "/members/")
 		}) {
 			err = &cli.HintedError{Err: err, Hint: "To create the missing agents, add --create-agents. To see the existing ids, run: rondo agent list"}

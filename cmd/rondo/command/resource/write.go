@@ -348,8 +348,7 @@ func sendWrite(cmd *cobra.Command, o *cli.Options, show func(*cli.Printer, []byt
 		}
 		return cli.WaitForAllNodes(ctx, c, meta.Index)
 	})
-	var late *cli.WaitTimeoutError
-	if err != nil && !errors.As(err, &late) {
+	if _, isLate := errors.AsType[*cli.WaitTimeoutError](err); err != nil && !isLate {
 		return err
 	}
 	if showErr := showWithWarnings(o.Printer(cmd), raw, show); showErr != nil {
