@@ -33,7 +33,7 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 	tx.withinRun(exec, func() {
 		c, about := exec.conversation(tx)
 		if run.Pending.OwnsRouting {
-			tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Trigger}})
+			tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, event: run.Trigger})
 		}
 		tx.requireLeadForForm(run)
 		switch {

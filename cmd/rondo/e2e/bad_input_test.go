@@ -24,7 +24,8 @@ type badRequestCase struct {
 const bodyLimit = 128 << 10
 
 var badRequestCases = []badRequestCase{
-	{"malformed", "PUT", "/v1/agents/a", `{"name":"A"`, "", 400, "invalid", `{"pointer":"","code":"syntax"}`, "line 1, column 12: the body ends before the JSON is complete"},
+	{"malformed", "PUT", "/v1/agents/a", `{"name":"A"`, "", 400, "invalid", `{"pointer":"","code":"syntax"}`,
+		"line 1, column 12: the body ends before the JSON is complete"},
 	{"not an object", "PUT", "/v1/agents/a", `["name"]`, "", 400, "invalid", `{"pointer":"","code":"type"}`, "must be an object"},
 	{"two objects", "PUT", "/v1/agents/a", `{"name":"A"}{}`, "", 400, "invalid", `{"pointer":"","code":"trailing"}`, "unexpected data after the JSON object"},
 	{"nested deeply", "PUT", "/v1/agents/a", `{"x":` + strings.Repeat("[", 60) + strings.Repeat("]", 60) + `}`, "", 400, "invalid", `{"code":"too_deep"}`, "40 levels deep"},

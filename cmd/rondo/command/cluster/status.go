@@ -230,7 +230,8 @@ func gossipWarning(nodes []nodeStatus) string {
 		return ""
 	}
 	return "WARNING: gossip without a key is accepted from other machines by " + open +
-		". Anyone who reaches the gossip port can name wrong nodes. Set gossip.secret_key on all nodes, and leave gossip.encrypt at \"required\" (/manual/security#enable-tls-on-a-running-cluster)."
+		". Anyone who reaches the gossip port can name wrong nodes. Set gossip.secret_key on all nodes, " +
+		"and leave gossip.encrypt at \"required\" (/manual/security#enable-tls-on-a-running-cluster)."
 }
 
 // hostWarning names the nodes of an upgraded cluster that do not check the Host header.

@@ -32,8 +32,11 @@ type configCheck struct {
 var warningChecks = []configCheck{
 	{"plain_api", checkPlaintextAPI, "%s is %q and the API uses plain HTTP, so customer data and tokens can be intercepted; set http.tls_cert and http.tls_key (rondo tls)"},
 	{"plain_cluster", checkPlaintextCluster, `%s is %q without TLS, so anyone who reaches the port can impersonate a node, even with access control; set cluster.tls = "required" (rondo tls)`},
-	{"plain_gossip", checkPlaintextGossip, "%s is %q, and gossip is not encrypted: anyone who reaches the port can name wrong nodes; set gossip.secret_key, the same on all nodes (head -c 32 /dev/urandom | base64)"},
-	{"optional_gossip", checkOptionalGossipEncryption, "%s is \"optional\", so %q also accepts unencrypted packets: anyone who reaches the port can name wrong nodes; once all nodes have the gossip key, set it to \"required\""},
+	{"plain_gossip", checkPlaintextGossip, "%s is %q, and gossip is not encrypted: " +
+		"anyone who reaches the port can name wrong nodes; " +
+		"set gossip.secret_key, the same on all nodes (head -c 32 /dev/urandom | base64)"},
+	{"optional_gossip", checkOptionalGossipEncryption, "%s is \"optional\", so %q also accepts unencrypted packets: " +
+		"anyone who reaches the port can name wrong nodes; once all nodes have the gossip key, set it to \"required\""},
 	{"needless_permission", checkNeedlessInsecureListen, "%s is not needed because all ports are encrypted; without it, this node serves remote clients only after " +
 		"access control is enabled (rondo access start)"},
 	{"still_optional", checkOptionalEncryption, `%s is "optional", which is meant for migration and allows an attacker to downgrade connections to plaintext; once all nodes and clients use encryption, set it to "required"`},

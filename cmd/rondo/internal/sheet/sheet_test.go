@@ -49,7 +49,8 @@ func TestSeparatorsAndEncodings(t *testing.T) {
 		{"empty rows and cells", strings.ReplaceAll(plain, "ben", ",,,,\n\n , ,\nben"), "2:ana/Ana Ruiz 6:ben/Ben ", "ASCII, commas"},
 		{"cut rows", "LOGIN,Name,email\nben,Ben\n", "2:ben/Ben ", "ASCII, commas"},
 		{"put together", plain + plain, "2:ana/Ana Ruiz 3:ben/Ben 5:ana/Ana Ruiz 6:ben/Ben ", "ASCII, commas"},
-		{"what nobody sees", "id,full name\n\u202aana\u202c,Ana\u00a0Ruiz\u200b\nben,\U0001F469\u200d\U0001F4BB\x01\n", "2:ana/Ana Ruiz 3:ben/\U0001F469\u200d\U0001F4BB ", "UTF-8, commas"},
+		{"what nobody sees", "id,full name\n\u202aana\u202c,Ana\u00a0Ruiz\u200b\nben,\U0001F469\u200d\U0001F4BB\x01\n",
+			"2:ana/Ana Ruiz 3:ben/\U0001F469\u200d\U0001F4BB ", "UTF-8, commas"},
 		{"pasted", "```csv\nid,full name\nana,\x1b[32mJo\u0308rg\x1b[0m\n```\n", "3:ana/Jörg ", "UTF-8, commas, header on line 2"},
 		{"comma in a name", "id;full name\nana;Ruiz, Ana\n", "2:ana/Ruiz, Ana ", "ASCII, semicolons"},
 	} {
