@@ -342,7 +342,7 @@ func (u *upgradeHarness) wantOldBinaryRejected(t *testing.T, k int) {
 	u.stopNode(t, k)
 	s.process = startProcess(t, s.id, nil, u.oldBinary, append([]string{"server", "--config", s.configPath()}, u.serverFlags()...)...)
 	want, message := refusedEntry, "upgrade the binary"
-	s.process.wait(t, stopTimeout)
+	s.process.wait(t, timeout) // it first loads its state, like any node that starts
 	if strings.Contains(s.allLogs(), "wrote the snapshot: upgrade") {
 		want, message = refusedSnapshot, "upgrade this binary"
 	}
