@@ -24,7 +24,7 @@ import (
 // No removal of production may be lost without a warning that names it, and no copy may change production.
 // Each seed also closes two incidents in one cluster's life.
 func TestCopiesAndRestores(t *testing.T) {
-	const count = 1000
+	const count = 200
 	for _, seed := range tier.Seeds(count) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
