@@ -68,29 +68,32 @@ func TestEveryWayOfCreatingAResourceHasTheSameDefaults(t *testing.T) {
 			if presence, hasPresence := view["presence"].(map[string]any); hasPresence {
 				view["presence"] = presence["status"]
 			}
+			if c.noun == "connector" { // a cluster has one notifier of each kind
+				node.requestWithRetry(t, http.MethodDelete, "/v1/connectors/"+idFor(way), "").want(t, http.StatusOK, "{}")
+			}
 			text, _ := json.MarshalIndent(view, "", " ") // decoded JSON always encodes
 			return strings.ReplaceAll(string(text), idFor(way), "ID")
 		}
 
 		node.requestWithRetry(t, http.MethodPut, "/v1/"+c.plural+"/"+idFor("api"), withID(c.body, "api")).want(t, http.StatusCreated, "{}")
-		run(withID(`{"`+c.plural+`":{"ID":`+c.body+"}}", "apply"), "apply -f -")
-		ways, id := []string{"apply"}, "--id ID" // connector create takes the kind as its argument, and no file
-		if c.noun != "connector" {
-			run(withID(c.body, "file"), c.noun+" create -f - "+idFor("file"))
-			ways, id = append(ways, "file"), "ID"
-		}
-		if c.flags != "-" {
-			run("", withID(c.noun+" create "+id+" --name X "+c.flags, "flags"))
-			ways = append(ways, "flags")
-		}
-		if c.spreadsheet != "" {
-			run(withID(c.spreadsheet, "import"), "import "+c.plural+" -")
-			ways = append(ways, "import")
-		}
-		for _, way := range ways {
-			if diff := cmp.Diff(readSettings("api"), readSettings(way)); diff != "" {
+		want := readSettings("api")
+		createBy := func(way, input, line string) {
+			run(withID(input, way), withID(line, way))
+			if diff := cmp.Diff(want, readSettings(way)); diff != "" {
 				t.Errorf("%s %s, by the API (-) and by %s (+):\n%s", c.noun, c.body, way, diff)
 			}
+		}
+		createBy("apply", `{"`+c.plural+`":{"ID":`+c.body+"}}", "apply -f -")
+		id := "--id ID" // connector create takes the kind as its argument, and no file
+		if c.noun != "connector" {
+			id = "ID"
+			createBy("file", c.body, c.noun+" create -f - ID")
+		}
+		if c.flags != "-" {
+			createBy("flags", "", c.noun+" create "+id+" --name X "+c.flags)
+		}
+		if c.spreadsheet != "" {
+			createBy("import", c.spreadsheet, "import "+c.plural+" -")
 		}
 	}
 }
