@@ -15,7 +15,8 @@ func TestRepeatedSuspensionChangesNothingElse(t *testing.T) {
 		StandingDeputy: "ben",
 	}
 	for field, value := range reflect.ValueOf(put).Fields() {
-		if value.IsZero() && field.Name != "Collation" && field.Tag.Get("put") != "once" {
+		isStored := field.Name != "Collation" && field.Name != "Restore"
+		if value.IsZero() && isStored {
 			t.Fatalf("set PutAgent.%s here and in newSuspension", field.Name)
 		}
 	}

@@ -179,6 +179,12 @@ func init() {
 	})
 }
 
+func clientHashEntry() Entry {
+	e := sampleEntry(PutGroup{ID: "g", Name: "G"})
+	e.Items[0].ClientHash = store.HashOf([]byte("request"))
+	return e
+}
+
 var plainSettingsType = reflect.TypeFor[store.PlainTeamSettings]()
 
 type sampledField struct {
@@ -190,6 +196,7 @@ type sampledField struct {
 func handWrittenSamples() (all []any, filled map[sampledField]bool) {
 	all = []any{lostRejection, *laterRecords["record of an undo"].Decision, *laterRecords["record of a rule"].Decision, sampleRejection, conditionalEntry().Items[0].If,
 		*amendingEntry().Items[0].Amends, sampleRecord, sampleGroupRecord, *sampleRecord.Decision, sampleEntry(samples[0]).Items[0]}
+	all = append(all, clientHashEntry().Items[0])
 	all = slices.AppendSeq(slices.AppendSeq(all, maps.Values(sampleRows())), maps.Values(laterRows))
 	for _, c := range slices.AppendSeq(slices.Clone(samples), maps.Values(laterSamples)) {
 		all = append(all, c)

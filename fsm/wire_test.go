@@ -133,6 +133,7 @@ func goldenLines() (lines [][2]string) {
 	}
 	add("entry with a precondition", hex.EncodeToString(EncodeEntry(conditionalEntry())))
 	add("entry with an amendment", hex.EncodeToString(EncodeEntry(amendingEntry())))
+	add("entry with a client hash", hex.EncodeToString(EncodeEntry(clientHashEntry())))
 	for _, key := range []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "SM1"}, {Source: store.KeyClient, Scope: "agent:mallory", Text: "key-1"}, {Source: store.KeyGenerated, Scope: "", Text: "01J"}} {
 		hash := key.Hash()
 		add(fmt.Sprint("key of source ", key.Source), hex.EncodeToString(key.Bytes())+" "+hex.EncodeToString(hash[:]))
