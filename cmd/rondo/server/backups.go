@@ -114,26 +114,29 @@ func (b *backupAdapter) List(ctx context.Context) ([]httpapi.Backup, error) {
 	return list, nil
 }
 
-// A backup that is requested just after a start or a confirmation waits for the one that the node has begun by itself.
+// A request waits briefly for a backup in progress, such as the one that the node begins after a start or a confirmation.
 const (
 	busyWait      = 3 * time.Second
 	busyPollPause = 50 * time.Millisecond
 )
 
-// Make implements httpapi.Backups.
-func (b *backupAdapter) Make(ctx context.Context) (httpapi.BackupRun, error) {
-	run, err := b.scheduler.StartBackup(b.stopping, ctx)
+func startWhenIdle(start func() (backup.Run, error)) (httpapi.BackupRun, error) {
+	run, err := start()
 	for end := time.Now().Add(busyWait); errors.Is(err, backup.ErrBusy) && time.Now().Before(end); {
 		<-time.After(busyPollPause)
-		run, err = b.scheduler.StartBackup(b.stopping, ctx)
+		run, err = start()
 	}
 	return backupRunView(run), backupAPIError(err)
 }
 
+// Make implements httpapi.Backups.
+func (b *backupAdapter) Make(ctx context.Context) (httpapi.BackupRun, error) {
+	return startWhenIdle(func() (backup.Run, error) { return b.scheduler.StartBackup(b.stopping, ctx) })
+}
+
 // Verify implements httpapi.Backups.
 func (b *backupAdapter) Verify(ctx context.Context, name string) (httpapi.BackupRun, error) {
-	run, err := b.scheduler.StartVerify(b.stopping, ctx, name)
-	return backupRunView(run), backupAPIError(err)
+	return startWhenIdle(func() (backup.Run, error) { return b.scheduler.StartVerify(b.stopping, ctx, name) })
 }
 
 // Run implements httpapi.Backups.
