@@ -108,9 +108,7 @@ func (c *Request) LeavesToCommand(name string) bool {
 	return isKept && field.IsKeptByCommandAt(c.sentPut.level)
 }
 
-func (s *sentPut) needsStoredValue(field omitted.KeptField) bool {
-	return field.IsKeptByNodeAt(s.level)
-}
+func (s *sentPut) needsStoredValue(f omitted.KeptField) bool { return f.IsKeptByNodeAt(s.level) }
 
 func (h putHandler) putKeepingFields(a *API, c *Request) (Response, error) {
 	if c.Precondition.Kind == fsm.MustNotExist || !h.mayKeepValues(a, c) {

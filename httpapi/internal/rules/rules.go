@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"iter"
@@ -313,4 +314,9 @@ func toJSONObject(view any) (map[string]any, error) {
 		doc = map[string]any{}
 	}
 	return doc, nil
+}
+
+// officeHoursOf returns the office_hours that are in force for a stored rule.
+func officeHoursOf(body store.RuleBody) string {
+	return cmp.Or(body.OfficeHours, store.IgnoreOfficeHours)
 }
