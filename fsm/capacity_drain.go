@@ -137,7 +137,7 @@ func (tx *Tx) serveHeldBackConversation(team store.TeamHandle, c *store.Conversa
 	}
 	tx.updateEligibility(other, m, a)
 	if ch := pickNext(tx.State, other, &row); ch.Found {
-		tx.within(ownServesHeldBack, frame{servesHeldBack: true}, func() { tx.serveEarliest(other, row, ch, trigger) })
+		tx.runInFrame(ownServesHeldBack, frame{servesHeldBack: true}, func() { tx.serveEarliest(other, row, ch, trigger) })
 	}
 	if m, _ = tx.Members.Lookup(other.Handle, agent); m.Allowance > 0 || !drained {
 		tx.serveQueueLater(other.Handle) // the agent may still be eligible there

@@ -177,7 +177,7 @@ func (tx *Tx) runJobNow(c store.Job) {
 		return
 	}
 	c, _ = tx.Jobs.Get(c.Key())
-	tx.within(ownActor|ownCommand, tx.frame, func() {
+	tx.runInFrame(ownActor|ownCommand, tx.frame, func() {
 		for tx.stepContactJob(&c) {
 		}
 	})
@@ -263,7 +263,7 @@ func (tx *Tx) applyPendingContactJobs(c store.Conversation) (left bool) {
 		if !pending || kind == store.JobLeads && !c.Lead {
 			continue
 		}
-		tx.within(ownActor|ownCommand, frame{actor: job.Actor, via: job.Via, triggerOverride: job.Trigger}, func() {
+		tx.runInFrame(ownActor|ownCommand, frame{actor: job.Actor, via: job.Via, triggerOverride: job.Trigger}, func() {
 			if kind == store.JobBlocked {
 				tx.closeIfBlocked(c)
 			} else {

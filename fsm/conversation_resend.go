@@ -98,13 +98,13 @@ func (c ResendRequest) apply(tx *Tx) (result store.Result, err error) {
 		return store.Result{}, err
 	}
 	tx.resend = newActiveResend(tx.State, request, c.Outcome)
-	tx.within(ownActor, frame{actor: resendPrincipal}, func() { result, err = c.execute(tx, request) })
+	tx.runInFrame(ownActor, frame{actor: resendPrincipal}, func() { result, err = c.applyAndRestoreOutcome(tx, request) })
 	tx.resend = nil
 	return result, err
 }
 
-// execute applies the request, and then restores its lost outcome.
-func (c ResendRequest) execute(tx *Tx, request Command) (store.Result, error) {
+// applyAndRestoreOutcome applies the request, and then restores its lost outcome.
+func (c ResendRequest) applyAndRestoreOutcome(tx *Tx, request Command) (store.Result, error) {
 	first := store.RecordID{Index: tx.Index, N: tx.records}
 	result, err := tx.executeCommand(c.Request.Kind, request, Precondition{})
 	if err != nil || tx.records == first.N || result.Warnings&store.WarnContactBlocked != 0 {

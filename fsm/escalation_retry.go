@@ -238,8 +238,8 @@ func (tx *Tx) retryEscalationInOrder(m match, replacesTurn bool, trigger store.E
 // runEscalationRetry runs retry as its timer would, and then refills the slot that it has freed. The former assignee's verdicts
 // do not show that slot yet, so the caller could give it away out of order.
 func (tx *Tx) runEscalationRetry(retry func()) {
-	tx.within(ownRule|ownCommand, frame{}, func() {
-		tx.within(ownActor, frame{actor: timerPrincipal}, retry)
+	tx.runInFrame(ownRule|ownCommand, frame{}, func() {
+		tx.runInFrame(ownActor, frame{actor: timerPrincipal}, retry)
 		if tx.routing == 0 {
 			tx.fillFreedSlots()
 		}

@@ -253,7 +253,7 @@ func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
 		if tx.Has(feature.IndirectWritesNeedAccess) && !tx.caller().SeesConversation(tx.State, lead) {
 			continue
 		}
-		tx.within(ownCommand, frame{}, func() {
+		tx.runInFrame(ownCommand, frame{}, func() {
 			if lead.IsStandaloneLead() {
 				tx.markLeadWorked(lead)
 			} else if lead.Messages.SinceMs != 0 {

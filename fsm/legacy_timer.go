@@ -61,7 +61,7 @@ func (tx *Tx) fireColleagueTimerFirst(c *store.Conversation, agent store.AgentHa
 	if tx.checker != nil {
 		tx.checker.checkUnitOfWork() // earlier decisions could not know what the timer will unblock
 	}
-	tx.within(ownCommand, frame{}, func() {
+	tx.runInFrame(ownCommand, frame{}, func() {
 		tx.timerHandler(tx, t)
 		if tx.Has(feature.Settling) {
 			tx.settleConfiguration()

@@ -34,7 +34,7 @@ import (
 // conversations that c must not displace, as far as the entry has steps, and reports whether it
 // served any.
 func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	tx.within(ownRouting, frame{routing: c.Handle}, func() {
+	tx.runInFrame(ownRouting, frame{routing: c.Handle}, func() {
 		for {
 			named := tx.firstNamedNeedingSlot(team, c, agent)
 			isNobodyAhead := named.conversation == nil && tx.firstHeldBackConversation(team, c, agent) == 0

@@ -30,7 +30,7 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 		return
 	}
 	exec, known := tx.loadWaitingRun(run)
-	tx.withinRun(exec, func() {
+	tx.runAsRule(exec, func() {
 		c, about := exec.conversation(tx)
 		if run.Pending.OwnsRouting {
 			tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, event: run.Trigger})
@@ -132,8 +132,8 @@ func waitsOnlyForTimer(s *store.State, handle store.RunHandle) bool {
 // endRun ends a waiting run.
 func (tx *Tx) endRun(run store.RuleRun, outcome string) {
 	exec, _ := tx.loadWaitingRun(run)
-	tx.within(ownActor|ownCommand, tx.frame, func() {
-		tx.withinRun(exec, func() { exec.end(tx, outcome) })
+	tx.runInFrame(ownActor|ownCommand, tx.frame, func() {
+		tx.runAsRule(exec, func() { exec.end(tx, outcome) })
 	})
 	if tx.Has(feature.LeadForEveryForm) {
 		tx.requireLeadForForm(run)

@@ -266,7 +266,7 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	tx.emitWebhookStepEvent(&run, store.WebhookAnswered, webhookAnswered)
 	rule, _ := tx.Rules.Get(run.Rule)
 	byRule := frame{actor: rulePrincipal + string(rule.ID), via: tx.actor}
-	tx.within(ownActor, byRule, func() { tx.saveWebhookValues(step, &run, c.Values) })
+	tx.runInFrame(ownActor, byRule, func() { tx.saveWebhookValues(step, &run, c.Values) })
 	tx.resumeAfterWebhook(run, true, "")
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRun, Handle: uint64(c.Run)}}, nil
 }

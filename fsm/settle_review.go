@@ -138,7 +138,7 @@ func (tx *Tx) rerouteStranded(c *store.Conversation) {
 // conversation gets a decision, the caller is still told about it.
 func (tx *Tx) runOutsideCommand(route func()) {
 	subject, decision := tx.subject, tx.lastDecision
-	tx.within(ownCommand, frame{}, func() {
+	tx.runInFrame(ownCommand, frame{}, func() {
 		route()
 		if tx.subject == subject && !tx.lastDecision.IsZero() {
 			decision = tx.lastDecision

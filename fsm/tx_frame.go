@@ -5,7 +5,7 @@ import "github.com/rondohq/rondo/fsm/store"
 // Work in Apply nests. For example, a close frees a slot, which retries a blocked escalation of another conversation. The
 // escalation must not carry the actor or the reason of the close, and the close must get both back afterwards.
 //
-// Invariant: nested work gets its context only through within, which restores what it has replaced. Work that is not nested
+// Invariant: nested work gets its context only through runInFrame, which restores what it has replaced. Work that is not nested
 // sets the frame directly: a command, a timer, a job's step, and each of the rules that follow them.
 
 // A frame is the context of the work that is running.
@@ -56,9 +56,9 @@ const (
 	ownServesHeldBack                        // only that field of commandState
 )
 
-// within runs work with its own parts of the frame, which start as in inner. It shares the other parts with the caller, who
+// runInFrame runs work with its own parts of the frame, which start as in inner. It shares the other parts with the caller, who
 // therefore sees what work has written to them.
-func (tx *Tx) within(own frameParts, inner frame, work func()) {
+func (tx *Tx) runInFrame(own frameParts, inner frame, work func()) {
 	outer := tx.frame
 	tx.copyParts(own, &inner)
 	work()
@@ -83,7 +83,7 @@ func (f *frame) copyParts(parts frameParts, from *frame) {
 	}
 }
 
-// isNested reports whether the frame has a part that only within sets.
+// isNested reports whether the frame has a part that only runInFrame sets.
 func (f *frame) isNested() bool {
 	isYielding := f.routing != 0 || f.servesHeldBack
 	return isYielding || f.rule != nil

@@ -23,7 +23,7 @@ import (
 // PutActionWith returns the action for a PUT whose handler decodes and proposes the command.
 func (n *Resource[ID, H, R, V, P]) PutActionWith(put handler) Action {
 	h := putHandler{resource: n.Patchable(), keptFields: omitted.KeptFieldsOf(TypeOf[P]()), put: put}
-	return BodyAction[P, V](h.handle)
+	return BodyAction[P, V](h.handlePut)
 }
 
 type putHandler struct {
@@ -42,7 +42,7 @@ type sentPut struct {
 	kept  omitted.KeptFields // as far as they follow from the body alone
 }
 
-func (h putHandler) handle(a *API, c *Request) (Response, error) {
+func (h putHandler) handlePut(a *API, c *Request) (Response, error) {
 	fields, err := strictjson.DecodeObject(c.Body)
 	if err != nil {
 		return h.put(a, c) // it reports the error
@@ -115,7 +115,7 @@ func (h putHandler) putKeepingFields(a *API, c *Request) (Response, error) {
 		return h.put(a, c)
 	}
 	if h.seemsNew(a, c) {
-		if response, err := h.create(a, c); !hasCode(err, store.Outdated) {
+		if response, err := h.proposeCreation(a, c); !hasCode(err, store.Outdated) {
 			return response, err
 		}
 	}
@@ -154,9 +154,9 @@ func (h putHandler) seemsNew(a *API, c *Request) bool {
 	return isAlone && !c.isConditional() && !exists
 }
 
-// create proposes the PUT of a resource that this node does not know. The node may be behind, so a PUT that may get a
+// proposeCreation proposes the PUT of a resource that this node does not know. The node may be behind, so a PUT that may get a
 // default is rejected as outdated if the resource exists.
-func (h putHandler) create(a *API, c *Request) (Response, error) {
+func (h putHandler) proposeCreation(a *API, c *Request) (Response, error) {
 	if feature.GuardedCreations.ActiveAt(c.sentPut.level) && slices.ContainsFunc(c.sentPut.kept, omitted.KeptField.MayHaveDefault) {
 		c.Amendment = c.amendmentOfPut(0)
 		c.Amendment.Creates = true
